@@ -1,5 +1,7 @@
 package io.foreshard.benchmarks.tables;
 
+import java.sql.ResultSet;
+
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
@@ -93,6 +95,16 @@ final class Shop implements AutoCloseable {
                 + rows / 4
                 + "); INSERT INTO order_lines SELECT id, n, 'pen' FROM orders, generate_series(1, 3) n WHERE customer_id = "
                 + customer + "; ANALYZE");
+    }
+
+    long ordersAndLines(long customer) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT count(DISTINCT id) + count(order_id) FROM orders"
+                        + " LEFT JOIN order_lines ON order_id = id WHERE customer_id = " + customer)) {
+            row.next();
+            return row.getLong(1);
+        }
     }
 
     static void purchase(Connection connection, long customer) throws SQLException {

@@ -71,6 +71,7 @@ public final class TablesBenchmark implements Callable<Integer> {
     private int moves = 1;
 
     private long epoch = 1;
+    private double copySeconds;
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
@@ -132,7 +133,7 @@ public final class TablesBenchmark implements Callable<Integer> {
         return count * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
     }
 
-    private Map<String, Object> pauses(List<Shop> shops, long customer, long rows) throws InterruptedException {
+    private Map<String, Object> pauses(List<Shop> shops, long customer, long rows) throws InterruptedException, SQLException {
         RestlessWriter writer = new RestlessWriter(shops, customer);
         Thread thread = new Thread(writer, "writer");
         thread.start();
@@ -147,6 +148,7 @@ public final class TablesBenchmark implements Callable<Integer> {
                 awaitPurchases(writer, thread);
                 pauses[move] = writer.takeLongestMillis();
                 home = 1 - home;
+                log("  move %d of %d: copied in %.1f s, pause %.0f ms", move + 1, moves, copySeconds, pauses[move]);
                 move++;
             } else if (++given > ATTEMPTS * moves) {
                 throw new IllegalStateException("customer " + customer + " cannot be migrated");
@@ -154,11 +156,17 @@ public final class TablesBenchmark implements Callable<Integer> {
         }
         writer.stop();
         thread.join();
+        long written = 4 * (rows / 4 + writer.purchases());
+        long found = shops.get(home).ordersAndLines(customer);
+        if (found != written) {
+            throw new IllegalStateException("customer " + customer + " has " + found + " rows of " + written);
+        }
         double p50 = Percentiles.nearestRank(pauses, 50);
         double p95 = Percentiles.nearestRank(pauses, PERCENTILE);
-        log("%,d rows: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up", rows, p50, p95, moves, given);
+        log("%,d rows, %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up", rows, found, p50, p95, moves, given);
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("rows", rows);
+        report.put("rows_at_end", found);
         report.put("moves", moves);
         report.put("given_up", given);
         report.put("p50_ms", p50);
@@ -183,10 +191,13 @@ public final class TablesBenchmark implements Callable<Integer> {
         Fence fence = new Fence(++epoch, 1);
         try {
             var copy = source.store().inspect(item).snapshot().orElseThrow();
+            long start = System.nanoTime();
             done(target, item, new InstallShadow(fence, copy, 1));
+            copySeconds = (System.nanoTime() - start) / 1e9;
             CommandOutcome frozen = done(source, item, new Freeze(fence));
             done(target, item, new Prepare(fence, frozen.finalCopy().orElseThrow()));
         } catch (StoreException busy) {
+            log("  given up: %s", String.valueOf(busy.getMessage()));
             done(source, item, new Thaw(fence));
             done(target, item, new Drop(fence));
             return false;

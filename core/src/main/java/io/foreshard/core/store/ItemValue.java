@@ -1,5 +1,6 @@
 package io.foreshard.core.store;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,11 +27,24 @@ public sealed interface ItemValue {
      *
      * @param source known to the stores that keep tables
      * @param size of the rows in bytes, roughly
+     * @param pace how fast they may be fetched
      */
-    record RowsValue(Source source, long size) implements ItemValue {
+    record RowsValue(Source source, long size, Pace pace) implements ItemValue {
+
+        /** Without a limit. */
+        public RowsValue(Source source, long size) {
+            this(source, size, bytes -> Duration.ZERO);
+        }
 
         /** Where rows are fetched. */
         public interface Source {}
+
+        /** A limit on bytes per second. */
+        public interface Pace {
+
+            /** Counts bytes, and returns how long to wait before they are sent. */
+            Duration reserve(long bytes);
+        }
 
         @Override
         public Type type() {

@@ -1,5 +1,10 @@
 package io.foreshard.executor.run;
 
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.OptionalLong;
+import io.foreshard.core.store.ItemValue.RowsValue;
+
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -148,11 +153,9 @@ public final class Limits {
             return Optional.empty();
         }
         CopyPace pace = pace(copy.get().partition());
-        long bytes = copy.get().command().carried().map(ItemSnapshot::bytes).orElse(0L) * sends(at);
-        long limit = controls.get()
-                .limit(ControlKeys.COPY_BYTES_PER_SECOND)
-                .orElse(settings.executor().copyBytesPerSecond());
-        Duration byBytes = pace.reserveBytes(bytes, (double) Math.max(1, limit) / executors.getAsInt());
+        // Rows are counted while they travel.
+        long bytes = copy.get().command().carried().filter(sent -> !sent.isOfRows()).map(ItemSnapshot::bytes).orElse(0L);
+        Duration byBytes = pace.reserveBytes(bytes * sends(at), bytesPerSecond());
         if (copy.get().command().kind() != StoreCommand.Kind.INSTALL_SHADOW) {
             return Optional.empty();
         }
@@ -163,6 +166,32 @@ public final class Limits {
         return delay.isZero()
                 ? Optional.empty()
                 : Optional.of(new Hold(delay, Optional.of(slower ? Limit.STORE_LATENCY : Limit.COPY_BYTES_PER_SECOND)));
+    }
+
+    private double bytesPerSecond() {
+        long limit = controls.get().limit(ControlKeys.COPY_BYTES_PER_SECOND).orElse(settings.executor().copyBytesPerSecond());
+        return (double) Math.max(1, limit) / executors.getAsInt();
+    }
+
+    /**
+     * The copy of a customer's rows, which the target fetches itself, with the limit that it has to obey; empty for other effects.
+     *
+     * @param held is notified of each wait
+     */
+    Optional<Effect> pacedRows(Effect effect, Consumer<Hold> held) {
+        if (!(effect instanceof Effect.Send send && send.command() instanceof StoreCommand.InstallShadow install
+                && install.snapshot().value().orElse(null) instanceof RowsValue rows)) {
+            return Optional.empty();
+        }
+        RowsValue paced = new RowsValue(rows.source(), rows.size(), bytes -> {
+            Duration wait = pace(send.partition()).reserveBytes(bytes, bytesPerSecond());
+            if (!wait.isZero()) {
+                held.accept(new Hold(wait, Optional.of(Limit.COPY_BYTES_PER_SECOND)));
+            }
+            return wait;
+        });
+        ItemSnapshot copy = new ItemSnapshot(Optional.of(paced), install.snapshot().version(), OptionalLong.empty(), List.of());
+        return Optional.of(new Effect.Send(send.item(), send.partition(), new StoreCommand.InstallShadow(install.fence(), copy, install.asOfMillis())));
     }
 
     private static Optional<Effect.Send> copy(Effect effect) {

@@ -280,7 +280,7 @@ final class RunningMigration {
         }
     }
 
-    private void note(Limits.Hold hold) {
+    private synchronized void note(Limits.Hold hold) {
         if (hold.by().isPresent() && !heldBy.equals(hold.by())) {
             context.limits().held(hold.by().get());
             heldBy = hold.by();
@@ -362,9 +362,10 @@ final class RunningMigration {
             }
             roundTrips += Effects.roundTrips(effect, context.settings());
         }
-        var unused = context.effects()
-                .perform(effect, at)
-                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        // A copy of rows takes as long as the customer is large: executor.migrationDeadline ends it.
+        var unused = context.limits().pacedRows(effect, this::note)
+                .map(copy -> context.effects().perform(copy, at))
+                .orElseGet(() -> context.effects().perform(effect, at).orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS))
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         accept(answer);

@@ -13,12 +13,14 @@ import io.foreshard.partitions.tls.TlsSockets;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import org.postgresql.PGConnection;
 
 /** Connections to one PostgreSQL, and one statement on one of them. Thread-safe. */
@@ -40,6 +42,16 @@ public final class PostgresPool implements AutoCloseable {
     /** A database that is not initialized yet has nothing to warm up, and one that cannot do it is used as it is. */
     private static final String WARM_UP =
             "DO $$ BEGIN PERFORM foreshard.warm_up(); EXCEPTION WHEN OTHERS THEN NULL; END $$";
+
+    /**
+     * Statistics may say that a table is empty while it holds a million new rows: the checks of foreign keys would then read all of it for each row. The server
+     * ends a transaction that nobody continues, since it holds back vacuum.
+     */
+    private static final String BULK_SETTINGS =
+            "SET statement_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
+                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'";
+
+    private static final Duration BULK_TIMEOUT = Duration.ofMinutes(30);
 
     /** While others use the pooler, two connections do not always meet. */
     private static final int SESSION_CHECKS = 5;
@@ -157,8 +169,31 @@ public final class PostgresPool implements AutoCloseable {
         }
     }
 
-    /** A connection for longer work, which is the caller's to close. */
-    public Connection connection() {
+    /**
+     * A new connection outside the pool, for statements about all rows of a large customer; the caller's to close. It may be busy for minutes, and be left in the
+     * middle of a COPY.
+     */
+    public Connection bulkConnection() {
+        Properties properties = new Properties();
+        properties.putAll(pool.getDataSourceProperties());
+        properties.setProperty("socketTimeout", seconds(BULK_TIMEOUT));
+        options.user().ifPresent(user -> properties.setProperty("user", user));
+        options.password().ifPresent(password -> properties.setProperty("password", password.value()));
+        try {
+            Connection connection = DriverManager.getConnection(pool.getJdbcUrl(), properties);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(pool.getConnectionInitSql() + "; " + BULK_SETTINGS);
+                return connection;
+            } catch (SQLException e) {
+                connection.close();
+                throw e;
+            }
+        } catch (SQLException e) {
+            throw PostgresFailures.connecting(options, e);
+        }
+    }
+
+    Connection connection() {
         try {
             return pool.getConnection();
         } catch (SQLException e) {

@@ -1,162 +1,202 @@
 package io.foreshard.partitions.tables;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a large customer at the target, in a transaction that stays open until the source is frozen, so nobody sees them before. Meanwhile writers at the source
- * log the rows that they touch, and rounds bring these over: the last one, under the freeze, is small. If the connection is lost, so is the copy, and the migration
- * is aborted. For one thread at a time.
+ * log the rows that they touch, and rounds bring these over: the last one, under the freeze, is small. If a connection is lost, so is the copy. One thread runs it;
+ * any other may reveal or cancel it.
  */
-final class OpenShadow implements AutoCloseable {
+final class OpenShadow implements Runnable {
 
-    private static final int TIMEOUT_MILLIS = (int) Duration.ofMinutes(10).toMillis();
+    /** How long a complete copy waits for the freeze. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(100);
 
-    /** The server ends a transaction that nobody continues: it holds back vacuum. */
-    private static final String PATIENT = "SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = '1s';"
-            + " SET LOCAL idle_in_transaction_session_timeout = '2min'";
+    private static final Duration ROUND_INTERVAL = Duration.ofMillis(50);
 
-    private static final Duration MAX_IDLE = Duration.ofMinutes(2);
+    /** After a round of this size the copy is close enough behind the source. */
+    private static final int FEW_BYTES = 32 << 10;
 
-    /** Rows that may be left for the freeze. */
-    private static final int FEW = 500;
-
+    /** Between distant regions the rounds of a busy customer never get that small. */
     private static final int MAX_ROUNDS = 30;
 
-    /** What an earlier copy has left goes with its number. */
-    private static final String BEGIN_LOG =
-            "WITH earlier AS (DELETE FROM foreshard_tables.touched USING foreshard_tables.owner o"
-                    + " WHERE o.log = touched.log AND o.table_group = ? AND o.customer = ?)"
-                    + " UPDATE foreshard_tables.owner SET log = ? WHERE table_group = ? AND customer = ?";
+    /** Changes the owner record in the transaction that has the rows, so that all becomes visible together. */
+    interface Preparation {
 
-    private static final String END_LOG = "WITH own AS (DELETE FROM foreshard_tables.touched WHERE log = ?)"
-            + " UPDATE foreshard_tables.owner SET log = NULL WHERE table_group = ? AND customer = ? AND log = ?";
+        /** @param lastRound completes the copy; unless it is run, nothing is committed */
+        CommandOutcome prepare(Connection target, Runnable lastRound) throws SQLException;
+    }
 
     private final ItemId item;
-    private final PostgresPool source;
-    private final Connection target;
-    private final RowTransfer transfer;
+    private final long epoch;
+    private final RowSource source;
+    private final RowsValue.Pace pace;
+    private final PartitionOptions options;
+    private final PostgresPool pool;
     private final long log = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    private long copiedAtNanos;
+    private final CompletableFuture<Boolean> copied = new CompletableFuture<>();
+    private final CompletableFuture<Optional<CommandOutcome>> revealed = new CompletableFuture<>();
+    private final CountDownLatch ending = new CountDownLatch(1);
+    private volatile @Nullable Preparation preparation;
     private boolean complete;
 
-    private OpenShadow(ItemId item, PartitionOptions options, PostgresPool source, Connection target) {
+    /** @param pool of the target */
+    OpenShadow(ItemId item, long epoch, RowsValue rows, PartitionOptions options, PostgresPool pool) {
         this.item = item;
-        this.source = source;
-        this.target = target;
-        this.transfer = new RowTransfer(item, options, target);
+        this.epoch = epoch;
+        this.source = (RowSource) rows.source();
+        this.pace = rows.pace();
+        this.options = options;
+        this.pool = pool;
     }
 
-    /**
-     * Copies all rows, and those that are touched meanwhile.
-     *
-     * @param target is closed with this, or if it fails
-     */
-    static OpenShadow copy(ItemId item, PartitionOptions options, PostgresPool source, Connection target)
-            throws SQLException {
-        OpenShadow shadow = new OpenShadow(item, options, source, target);
-        try {
-            shadow.copy();
-            return shadow;
-        } catch (SQLException | RuntimeException e) {
-            shadow.close();
-            throw e;
+    /** Of the attempt that it belongs to. */
+    long epoch() {
+        return epoch;
+    }
+
+    /** Completes when the source may be frozen. */
+    CompletableFuture<Boolean> copied() {
+        return copied;
+    }
+
+    boolean hasEnded() {
+        return revealed.isDone();
+    }
+
+    /** Ends it. The answer is empty if nothing was committed because the copy is gone or not needed. */
+    CompletableFuture<Optional<CommandOutcome>> reveal(Preparation how) {
+        if (!copied.isDone()) {
+            cancel();
+            return CompletableFuture.completedFuture(Optional.empty());
         }
+        preparation = how;
+        ending.countDown();
+        return revealed;
     }
 
-    private void copy() throws SQLException {
-        beginLog();
-        target.setAutoCommit(false);
-        bePatient(target);
-        TableGroupStore.pass(target, item);
-        transfer.copy(source, OpenShadow::bePatient);
-        transfer.prepareForTouched();
-        int round = 0;
-        while (transfer.bringTouched(source, log) > FEW && round < MAX_ROUNDS) {
-            round++;
-        }
-        copiedAtNanos = System.nanoTime();
+    /** Ends it before its next bytes are sent, and leaves nothing of the copy. */
+    void cancel() {
+        ending.countDown();
     }
 
-    /** Whether the server has ended its transaction by now. */
-    boolean isLost() {
-        return System.nanoTime() - copiedAtNanos > MAX_IDLE.toNanos();
-    }
-
-    private static int bePatient(Connection connection) throws SQLException {
-        connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
-        RowTransfer.run(connection, PATIENT);
-        return TIMEOUT_MILLIS;
-    }
-
-    /** Waits for the transactions in flight, as a freeze does: later ones log what they touch. */
-    private void beginLog() {
-        source.write(connection -> PostgresPool.transaction(connection, unused -> {
-            TableGroupStore.drain(connection, item);
-            TableGroupStore.add(connection, item);
-            try (PreparedStatement begin = connection.prepareStatement(BEGIN_LOG)) {
-                begin.setString(1, item.itemId());
-                begin.setString(2, item.customerId());
-                begin.setLong(3, log);
-                begin.setString(4, item.itemId());
-                begin.setString(5, item.customerId());
-                return begin.executeUpdate();
-            }
-        }));
-    }
-
-    /** Brings over what was touched since. */
-    void complete() {
-        transfer.bringTouched(source, log);
-        complete = true;
-    }
-
-    /**
-     * Works in the transaction that has the rows: all of it becomes visible together.
-     *
-     * @return empty if the work did not {@link #complete} the copy; then nothing has happened
-     */
-    <T> Optional<T> reveal(PostgresPool.Work<T> work) throws SQLException {
-        T result = work.on(target);
-        if (complete) {
-            target.commit();
-        }
-        return complete ? Optional.of(result) : Optional.empty();
-    }
-
-    /** Without {@link #reveal}, nothing is left of the copy. */
     @Override
-    public void close() {
-        try (target) {
-            target.rollback();
-            target.setAutoCommit(true);
-        } catch (SQLException lost) {
-            // Then the server has rolled back.
-        }
+    public void run() {
         try {
-            endLog();
-        } catch (StoreException away) {
-            // The next copy ends it. Until then, writers log in vain.
+            await(Duration.ZERO);
+            follow();
+        } catch (SQLException e) {
+            fail(PostgresFailures.answering(options, false, e));
+        } catch (RuntimeException | Error e) {
+            fail(e);
         }
+        if (!complete) { // otherwise the release or the thaw ends the log
+            endLog();
+        }
+    }
+
+    private void fail(Throwable failure) {
+        revealed.completeExceptionally(failure);
+        copied.completeExceptionally(failure);
+    }
+
+    private void follow() throws SQLException {
+        try (Connection from = source.pool().bulkConnection();
+                Connection target = pool.bulkConnection()) {
+            target.setAutoCommit(false);
+            RowTransfer transfer = new RowTransfer(item, options, target, bytes -> await(pace.reserve(bytes)));
+            copy(from, transfer);
+            copied.complete(true);
+            long since = System.nanoTime();
+            while (!await(ROUND_INTERVAL) && System.nanoTime() - since < MAX_WAIT.toNanos()) {
+                round(from, transfer);
+            }
+            revealed.complete(prepare(from, target, transfer));
+        }
+    }
+
+    private void copy(Connection from, RowTransfer transfer) {
+        try {
+            Statements.run(from, "SELECT foreshard_tables.sweep_logs()");
+            Statements.call(from, "SELECT foreshard_tables.begin_log(?, ?, ?)", item.itemId(), item.customerId(), log);
+            transfer.copy(from);
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(source.options(), true, e);
+        }
+        int rounds = 0;
+        while (round(from, transfer) > FEW_BYTES && rounds < MAX_ROUNDS) {
+            rounds++;
+        }
+    }
+
+    private long round(Connection from, RowTransfer transfer) {
+        try {
+            return transfer.bringTouched(from, log);
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(source.options(), true, e);
+        }
+    }
+
+    private Optional<CommandOutcome> prepare(Connection from, Connection target, RowTransfer transfer)
+            throws SQLException {
+        Preparation how = preparation;
+        if (how == null) {
+            return Optional.empty();
+        }
+        CommandOutcome outcome = how.prepare(target, () -> {
+            round(from, transfer);
+            complete = true;
+        });
+        if (!complete || !outcome.done()) {
+            return Optional.empty();
+        }
+        target.commit();
+        return Optional.of(outcome);
+    }
+
+    /**
+     * @return whether the source is frozen, which ends every wait
+     * @throws StoreException if it was cancelled
+     */
+    private boolean await(Duration time) {
+        try {
+            if (!ending.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+        if (preparation == null) {
+            throw new StoreException(Code.OVERLOADED, "the copy of " + item + " was cancelled", null);
+        }
+        return true;
     }
 
     private void endLog() {
-        source.write(connection -> {
-            try (PreparedStatement end = connection.prepareStatement(END_LOG)) {
-                end.setLong(1, log);
-                end.setString(2, item.itemId());
-                end.setString(3, item.customerId());
-                end.setLong(4, log);
-                return end.executeUpdate();
-            }
-        });
+        try {
+            source.pool().write(connection -> {
+                Statements.call(
+                        connection, "SELECT foreshard_tables.end_log(?, ?, ?)", item.itemId(), item.customerId(), log);
+                return Statements.text(connection, "SELECT foreshard_tables.sweep_logs()");
+            });
+        } catch (StoreException unavailable) {
+            // The thaw ends it, and the next copy sweeps.
+        }
     }
 }

@@ -2,253 +2,167 @@ package io.foreshard.partitions.tables;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresFailures;
-import io.foreshard.partitions.postgres.PostgresPool;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 import org.postgresql.copy.CopyOut;
 
 /**
- * Brings the rows of one customer into the target's open transaction. COPY streams them as text: in the binary format,
- * arrays of the user's own types would carry numbers that differ between servers. For one thread.
+ * Brings the rows of one customer into the target's open transaction. COPY streams them as text: in the binary format, arrays of the user's own types would carry
+ * numbers that differ between servers. After a failure neither connection can be used again. For one thread.
  */
 final class RowTransfer {
 
-    private static final String SNAPSHOT = "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ";
-    private static final String ARRIVING = "foreshard_arriving";
+    private static final int COPY_BUFFER_BYTES = 64 << 10;
 
-    /** Of the tables with touched rows, and 0 while the rows are logged for this copy. */
-    private static final String POSITIONS = "SELECT DISTINCT position FROM foreshard_tables.touched WHERE log = ?"
-            + " UNION ALL SELECT 0 FROM foreshard_tables.owner WHERE table_group = ? AND customer = ? AND log = ?";
+    /** A round with more goes to the target in parts. */
+    private static final int MAX_PART_CHARS = 1 << 20;
 
     private final ItemId item;
     private final PartitionOptions targetOptions;
     private final Connection target;
+    private final LongConsumer pace;
 
-    RowTransfer(ItemId item, PartitionOptions targetOptions, Connection target) {
+    /** @param header names and types of the columns, as JSON */
+    private record Table(String name, String columns, String condition, String header) {}
+
+    private interface Work {
+        void run() throws SQLException;
+    }
+
+    /** @param pace gets the number of bytes before they are sent; may wait, or end the transfer with an exception */
+    RowTransfer(ItemId item, PartitionOptions targetOptions, Connection target, LongConsumer pace) {
         this.item = item;
         this.targetOptions = targetOptions;
         this.target = target;
+        this.pace = pace;
     }
 
     /**
-     * Copies the rows, in place of what an earlier stay has left.
+     * Copies the rows of one snapshot, in place of what an earlier stay has left.
      *
-     * @param before prepares the source's transaction
-     * @throws StoreException BROKEN if the rows do not fit there, for whatever reason
+     * @throws SQLException if the source fails
+     * @throws StoreException if the target does; BROKEN if the rows do not fit there
      */
-    void copy(PostgresPool source, PostgresPool.Work<?> before) {
-        long unusedCount = source.read(connection -> PostgresPool.transaction(connection, unused -> {
-            run(connection, SNAPSHOT);
-            before.on(connection);
-            List<Selection> rows = Selection.of(connection, item);
-            return atTarget(() -> copy(connection, rows));
-        }));
+    void copy(Connection source) throws SQLException {
+        atTarget(() -> {
+            Statements.run(target, "SET CONSTRAINTS ALL DEFERRED");
+            Statements.call(target, "SELECT foreshard_tables.pass(?, ?)", item.itemId(), item.customerId());
+            Statements.call(target, "SELECT foreshard_tables.delete_rows(?, ?)", item.itemId(), item.customerId());
+        });
+        // It idles while the target checks the foreign keys of a table.
+        Statements.run(
+                source,
+                "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '30min'");
+        List<Table> tables = Statements.list(
+                source,
+                "SELECT * FROM foreshard_tables.tables_of(?, ?)",
+                row -> new Table(row.getString(1), row.getString(2), row.getString(3), row.getString(4)),
+                item.itemId(),
+                item.customerId());
+        for (Table table : tables) {
+            atTarget(() -> Statements.call(
+                    target, "SELECT foreshard_tables.require_columns(?, ?::json)", item.itemId(), table.header()));
+        }
+        for (Table table : tables) {
+            copy(source, table);
+        }
+        Statements.run(source, "COMMIT");
+        atTarget(() -> Statements.run(target, "SET CONSTRAINTS ALL IMMEDIATE"));
     }
 
-    private static List<Selection> childrenFirst(List<Selection> tables) {
-        List<Selection> reversed = new ArrayList<>(tables);
-        Collections.reverse(reversed);
-        return reversed;
-    }
-
-    private interface Work {
-        long run() throws SQLException;
-    }
-
-    /** Failures of the target, while a connection of the source is in use, which would take them for its own. */
-    private long atTarget(Work work) {
+    private void copy(Connection source, Table table) throws SQLException {
+        CopyIn writing;
         try {
-            return work.run();
+            writing = target.unwrap(PGConnection.class)
+                    .getCopyAPI()
+                    .copyIn("COPY " + table.name() + " (" + table.columns() + ") FROM STDIN");
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(targetOptions, false, e);
+        }
+        ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+        read(
+                source,
+                "COPY (SELECT " + table.columns() + " FROM " + table.name() + " WHERE " + table.condition()
+                        + ") TO STDOUT",
+                row -> {
+                    buffer.writeBytes(row);
+                    if (buffer.size() >= COPY_BUFFER_BYTES) {
+                        flush(buffer, writing);
+                    }
+                });
+        flush(buffer, writing);
+        atTarget(writing::endCopy);
+    }
+
+    private void flush(ByteArrayOutputStream buffer, CopyIn writing) {
+        pace.accept(buffer.size());
+        atTarget(() -> writing.writeToCopy(buffer.toByteArray(), 0, buffer.size()));
+        buffer.reset();
+    }
+
+    /**
+     * Brings over the rows that were touched since the last time, in one round trip to each partition if they are few. The source forgets them, so after a failure
+     * the whole copy is useless.
+     *
+     * @param log number of the copy
+     * @return their size in bytes
+     */
+    long bringTouched(Connection source, long log) throws SQLException {
+        PGConnection driver = source.unwrap(PGConnection.class);
+        StringBuilder part = new StringBuilder();
+        String changes = "COPY (SELECT foreshard_tables.take_changes('%s', '%s', %s)) TO STDOUT"
+                .formatted(driver.escapeLiteral(item.itemId()), driver.escapeLiteral(item.customerId()), log);
+        long bytes = read(source, changes, batch -> {
+            pace.accept(batch.length);
+            if (part.length() > MAX_PART_CHARS) {
+                apply(part, false);
+            }
+            // Of all that COPY escapes, this JSON has backslashes only.
+            part.append(part.isEmpty() ? "" : ",")
+                    .append(new String(batch, StandardCharsets.UTF_8).replace("\\\\", "\\"));
+        });
+        if (bytes > 0) {
+            apply(part, true);
+        }
+        return bytes;
+    }
+
+    private void apply(StringBuilder part, boolean last) {
+        atTarget(() -> Statements.call(
+                target,
+                "SELECT foreshard_tables.apply_changes(?, ?, ?::json, ?)",
+                item.itemId(),
+                item.customerId(),
+                "[" + part + "]",
+                last));
+        part.setLength(0);
+    }
+
+    private void atTarget(Work work) {
+        try {
+            work.run();
         } catch (SQLException e) {
             throw PostgresFailures.answering(targetOptions, false, e);
         }
     }
 
-    private long copy(Connection source, List<Selection> rows) throws SQLException {
-        requireColumns(rows, Selection.of(target, item));
-        run(target, "SET CONSTRAINTS ALL DEFERRED");
-        for (Selection table : childrenFirst(Selection.of(target, item))) {
-            run(target, table.delete());
+    /** @return the number of bytes */
+    private static long read(Connection source, String copy, Consumer<byte[]> rows) throws SQLException {
+        CopyOut reading = source.unwrap(PGConnection.class).getCopyAPI().copyOut(copy);
+        long bytes = 0;
+        for (byte[] row = reading.readFromCopy(); row != null; row = reading.readFromCopy()) {
+            bytes += row.length;
+            rows.accept(row);
         }
-        long copied = 0;
-        for (Selection table : rows) {
-            copied += stream(source, table.copyOut(), table.copyIn());
-        }
-        run(target, "SET CONSTRAINTS ALL IMMEDIATE");
-        return copied;
-    }
-
-    /** Makes room for {@link #bringTouched} in the target's transaction. */
-    void prepareForTouched() throws SQLException {
-        run(target, "CREATE TEMP TABLE " + ARRIVING + " (position integer, id text[]) ON COMMIT DROP");
-        for (Selection table : Selection.of(target, item)) {
-            run(target, rowsOf(table).createStage(table));
-        }
-    }
-
-    /**
-     * Brings over the rows that were touched since the last time. Rows are not deleted to be inserted again: that would take their children along.
-     *
-     * @param log number of the copy
-     * @return how many were touched
-     */
-    long bringTouched(PostgresPool source, long log) {
-        String touched = "foreshard_tables.touched WHERE log = " + log;
-        return source.read(connection -> PostgresPool.transaction(connection, unused -> {
-            run(connection, SNAPSHOT);
-            Set<Integer> positions = positions(connection, log);
-            if (positions.isEmpty()) {
-                return 0L;
-            }
-            List<Selection> tables = Selection.of(connection, item).stream()
-                    .filter(table -> concerns(rowsOf(table), positions))
-                    .toList();
-            long count = atTarget(() -> bring(connection, touched, tables));
-            run(connection, "DELETE FROM " + touched);
-            return count;
-        }));
-    }
-
-    private static boolean concerns(TouchedRows rows, Set<Integer> positions) {
-        return positions.contains(rows.position())
-                || rows.parents()
-                        .filter(above -> positions.contains(above.position()))
-                        .isPresent();
-    }
-
-    private Set<Integer> positions(Connection connection, long log) throws SQLException {
-        Set<Integer> positions = new HashSet<>();
-        try (PreparedStatement query = connection.prepareStatement(POSITIONS)) {
-            query.setLong(1, log);
-            query.setString(2, item.itemId());
-            query.setString(3, item.customerId());
-            query.setLong(4, log);
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    positions.add(row.getInt(1));
-                }
-            }
-        }
-        if (!positions.remove(0)) {
-            throw refused("another copy was begun meanwhile");
-        }
-        return positions;
-    }
-
-    private long bring(Connection source, String touched, List<Selection> tables) throws SQLException {
-        run(target, "TRUNCATE " + ARRIVING);
-        long count = stream(
-                source,
-                "COPY (SELECT DISTINCT position, id FROM " + touched + ") TO STDOUT",
-                "COPY " + ARRIVING + " FROM STDIN");
-        for (Selection table : tables) {
-            TouchedRows rows = rowsOf(table);
-            run(target, rows.clearStage());
-            stream(source, rows.copyOut(table, "(SELECT * FROM " + touched + ") l"), rows.copyIn(table));
-        }
-        for (Selection table : childrenFirst(tables)) {
-            run(target, rowsOf(table).delete(table, ARRIVING));
-        }
-        for (Selection table : tables) {
-            run(target, rowsOf(table).write(table));
-        }
-        return count;
-    }
-
-    /** Whether what writers touch can be logged. */
-    static boolean hasLog(List<Selection> tables) {
-        return tables.stream().allMatch(table -> table.log() != null);
-    }
-
-    private TouchedRows rowsOf(Selection table) {
-        TouchedRows rows = table.log();
-        if (rows == null) {
-            throw refused("table " + table.table() + " has no primary key, or its rows do not reference that of their"
-                    + " parent");
-        }
-        return rows;
-    }
-
-    private long stream(Connection source, String out, String in) throws SQLException {
-        CopyOut reading = source.unwrap(PGConnection.class).getCopyAPI().copyOut(out);
-        try {
-            CopyIn writing = target.unwrap(PGConnection.class).getCopyAPI().copyIn(in);
-            try {
-                for (byte[] row = reading.readFromCopy(); row != null; row = reading.readFromCopy()) {
-                    writing.writeToCopy(row, 0, row.length);
-                }
-                return writing.endCopy();
-            } finally {
-                if (writing.isActive()) {
-                    writing.cancelCopy();
-                }
-            }
-        } finally {
-            if (reading.isActive()) {
-                end(source, reading);
-            }
-        }
-    }
-
-    /**
-     * The driver's own cancelCopy() leaves the rest of the answer on the connection, where its next user would take it for the answer to another
-     * question. An active COPY would keep that user waiting for ever.
-     */
-    private static void end(Connection source, CopyOut reading) throws SQLException {
-        try {
-            source.unwrap(PGConnection.class).cancelQuery();
-            byte[] rest;
-            do {
-                rest = reading.readFromCopy();
-            } while (rest != null);
-        } catch (SQLException cancelled) {
-            if (reading.isActive()) { // the connection is broken
-                reading.cancelCopy();
-            }
-        }
-    }
-
-    /** While a schema change rolls out, migrations wait. */
-    private void requireColumns(List<Selection> rows, List<Selection> here) {
-        if (rows.isEmpty() || here.isEmpty()) {
-            throw refused("the table group " + item.itemId() + " is not installed in both partitions");
-        }
-        for (Selection table : rows) {
-            Optional<Selection> same = here.stream()
-                    .filter(one -> one.table().equals(table.table()))
-                    .findAny();
-            Set<String> missing = new HashSet<>(table.types());
-            same.ifPresent(one -> one.types().forEach(missing::remove));
-            if (!missing.isEmpty()) {
-                throw refused("table " + table.table() + " has no column " + String.join(", ", missing));
-            }
-        }
-    }
-
-    StoreException refused(String why) {
-        return new StoreException(
-                Code.BROKEN,
-                "partition " + targetOptions.id() + " does not take the rows of " + item + ": " + why,
-                null);
-    }
-
-    static void run(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+        return bytes;
     }
 }

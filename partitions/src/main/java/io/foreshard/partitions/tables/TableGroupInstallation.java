@@ -97,7 +97,7 @@ public final class TableGroupInstallation implements AutoCloseable {
     /** The SQL that {@link #install} runs, for psql. */
     public String script(Optional<PartitionId> home) {
         String installation = "SELECT foreshard_tables.install(" + literals(home) + ");\n";
-        return "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + resource("fence.sql") + "\n" + installation + "COMMIT;\n";
+        return "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + functions() + "\n" + installation + "COMMIT;\n";
     }
 
     private String literals(Optional<PartitionId> home) {
@@ -115,9 +115,9 @@ public final class TableGroupInstallation implements AutoCloseable {
     /** Installs or updates it, in one transaction that holds each table for a moment. */
     public void install(Optional<PartitionId> home) {
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            RowTransfer.run(connection, LOCK_TIMEOUT);
-            RowTransfer.run(connection, resource("fence.sql"));
-            RowTransfer.run(connection, "SELECT foreshard_tables.install(" + literals(home) + ")");
+            Statements.run(connection, LOCK_TIMEOUT);
+            Statements.run(connection, functions());
+            Statements.run(connection, "SELECT foreshard_tables.install(" + literals(home) + ")");
             return true;
         }));
     }
@@ -172,7 +172,7 @@ public final class TableGroupInstallation implements AutoCloseable {
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */
     public void settle(PartitionId home) {
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            RowTransfer.run(connection, LOCK_TIMEOUT);
+            Statements.run(connection, LOCK_TIMEOUT);
             return number(connection, "SELECT 1 FROM foreshard_tables.settle(?, ?)", group.name(), home.name());
         }));
     }
@@ -245,7 +245,7 @@ public final class TableGroupInstallation implements AutoCloseable {
             return;
         }
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            RowTransfer.run(connection, LOCK_TIMEOUT);
+            Statements.run(connection, LOCK_TIMEOUT);
             long away = number(connection, AWAY, group.name());
             if (away > 0) {
                 throw refused("knows " + away + " customers of " + group.name()
@@ -261,7 +261,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                     "WITH gone AS (DELETE FROM foreshard_tables.table_group WHERE name = ?) SELECT 1",
                     group.name());
             if (number(connection, "SELECT count(*) FROM foreshard_tables.table_group") == 0) {
-                RowTransfer.run(connection, "DROP SCHEMA foreshard_tables CASCADE");
+                Statements.run(connection, "DROP SCHEMA foreshard_tables CASCADE");
             }
             return true;
         }));
@@ -304,6 +304,12 @@ public final class TableGroupInstallation implements AutoCloseable {
                 return row.getLong(1);
             }
         }
+    }
+
+    private static String functions() {
+        return Stream.of("fence.sql", "install.sql", "migration.sql", "shadow.sql")
+                .map(TableGroupInstallation::resource)
+                .collect(Collectors.joining("\n"));
     }
 
     static String resource(String name) {

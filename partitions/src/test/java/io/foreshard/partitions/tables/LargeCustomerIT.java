@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -133,11 +134,12 @@ class LargeCustomerIT {
     }
 
     private void awaitNoLog() throws SQLException {
-        while (!shops.rows(EU, "SELECT FROM foreshard_tables.owner WHERE log IS NOT NULL")
-                .isEmpty()) {
-            Thread.onSpinWait();
+        String left =
+                "SELECT FROM foreshard_tables.owner WHERE log IS NOT NULL UNION ALL SELECT FROM foreshard_tables.touched";
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (!shops.rows(EU, left).isEmpty()) {
+            assertTrue(System.nanoTime() < deadline, "the log is still there");
         }
-        assertEquals(List.of(), shops.rows(EU, "SELECT FROM foreshard_tables.touched"));
     }
 
     @Test

@@ -38,9 +38,7 @@ final class TwoShops implements AutoCloseable {
                     new GroupedTable("orders", null, null),
                     new GroupedTable("visits", null, null)));
 
-    private static final DefaultRule RULE =
-            new DefaultRule(List.of(EU, US), 1).withTableGroups(Map.of(SHOP.name(), EU));
-
+    private final TableGroupConfiguration group;
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-tables");
     private final Map<PartitionId, PostgresServer> servers = Map.of(
             EU, PostgresServer.start(folder.resolve("eu")),
@@ -48,6 +46,11 @@ final class TwoShops implements AutoCloseable {
     private final Map<PartitionId, PartitionStore> stores;
 
     TwoShops() throws SQLException, IOException {
+        this("shop.sql", SHOP);
+    }
+
+    TwoShops(String schema, TableGroupConfiguration group) throws SQLException, IOException {
+        this.group = group;
         for (PartitionId id : List.of(EU, US)) {
             PostgresServer server = server(id);
             try (Connection superuser = connect(id, server.user());
@@ -55,7 +58,7 @@ final class TwoShops implements AutoCloseable {
                 statement.execute("CREATE ROLE app LOGIN; CREATE ROLE mover LOGIN; GRANT ALL ON SCHEMA public TO app;"
                         + " GRANT CREATE ON DATABASE foreshard TO app, mover");
             }
-            execute(id, script());
+            execute(id, script(schema));
             try (TableGroupInstallation installation = installation(id)) {
                 installation.install(Optional.of(EU));
                 // Else both servers would give the lines of one order the same numbers.
@@ -69,15 +72,15 @@ final class TwoShops implements AutoCloseable {
         stores = Map.of(EU, open(EU), US, open(US));
     }
 
-    private static String script() throws IOException {
-        try (InputStream script = Objects.requireNonNull(TwoShops.class.getResourceAsStream("shop.sql"))) {
+    private static String script(String name) throws IOException {
+        try (InputStream script = Objects.requireNonNull(TwoShops.class.getResourceAsStream(name))) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
     private PartitionStore open(PartitionId id) {
         PartitionStore opened = PartitionStores.open(options(id, "mover"));
-        opened.initialize(RULE);
+        opened.initialize(new DefaultRule(List.of(EU, US), 1).withTableGroups(Map.of(group.name(), EU)));
         return opened;
     }
 
@@ -90,7 +93,7 @@ final class TwoShops implements AutoCloseable {
     }
 
     TableGroupInstallation installation(PartitionId id) {
-        return new TableGroupInstallation(options(id, "app"), SHOP, "mover");
+        return new TableGroupInstallation(options(id, "app"), group, "mover");
     }
 
     private PartitionOptions options(PartitionId id, String user) {

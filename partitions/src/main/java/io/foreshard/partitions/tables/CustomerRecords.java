@@ -1,0 +1,215 @@
+package io.foreshard.partitions.tables;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.CommandRules;
+import io.foreshard.core.store.CommandRules.Decision;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.OwnerRules;
+import io.foreshard.core.store.PartitionStore.Held;
+import io.foreshard.core.store.Role;
+import io.foreshard.core.store.StoreCommand;
+import io.foreshard.core.store.StoreCommand.Kind;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.PostgresRows;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner records of the customers in one partition, and what a command does to them and to the rows. Writes go past Foreshard, so it cannot number them: a
+ * customer's version grows with each freeze. Partitions may be far away, so a command takes one round trip: it goes by the record that the last one has left, and
+ * the server refuses if that was changed. Thread-safe.
+ */
+final class CustomerRecords {
+
+    /** How far a customer's size is counted. */
+    private static final int MAX_MEASURED_ROWS = 100_000;
+
+    private static final String STATE = "SELECT * FROM foreshard_tables.state(?, ?, ?)";
+    private static final String CHANGE =
+            "SELECT * FROM foreshard_tables.change(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::json, ?, ?)";
+
+    /** Others change a record at most as often as attempts follow each other. */
+    private static final int MAX_RACES = 5;
+
+    /** Records that are remembered; all are forgotten at once, which costs a round trip each. */
+    private static final int MAX_SEEN = 10_000;
+
+    private final PartitionOptions options;
+    private final PostgresPool pool;
+    private final Map<ItemId, Customer> seen = new ConcurrentHashMap<>();
+
+    record Call(DefaultRule rule, ItemId item, StoreCommand command) {}
+
+    /** @param seen number of the record's change, 0 without one */
+    private record Customer(OwnerRecord own, long version, long seen) {}
+
+    /** What a command is to do to a customer. */
+    private record Change(Call call, Customer before, long held, Decision decision) {}
+
+    CustomerRecords(PartitionOptions options, PostgresPool pool) {
+        this.options = options;
+        this.pool = pool;
+    }
+
+    Held inspect(DefaultRule rule, ItemId item) {
+        return pool.read(connection -> Statements.one(
+                connection, STATE, row -> held(rule, item, row), item.itemId(), item.customerId(), MAX_MEASURED_ROWS));
+    }
+
+    private Held held(DefaultRule rule, ItemId item, ResultSet row) throws SQLException {
+        Optional<Customer> customer = customer(item, row);
+        if (customer.isEmpty()) {
+            return new Held(OwnerRecord.NONE, OwnerRecord.NONE, Optional.empty(), 0);
+        }
+        OwnerRecord effective = effective(rule, item, customer.get());
+        long version = version(customer.get(), effective);
+        boolean holds = version > 0 && (row.getLong("held_rows") > 0 || effective.role() != Role.OWNER);
+        Optional<ItemSnapshot> copy =
+                holds ? Optional.of(copy(Optional.empty(), row.getLong("held_bytes"), version)) : Optional.empty();
+        return new Held(customer.get().own(), effective, copy, 0);
+    }
+
+    /** Remembers it. Empty if the key column can hold no such customer. */
+    private Optional<Customer> customer(ItemId item, ResultSet row) throws SQLException {
+        return row.getBoolean("known")
+                ? Optional.of(remember(
+                        item, new Customer(PostgresRows.owner(row), row.getLong("version"), row.getLong("seen"))))
+                : Optional.empty();
+    }
+
+    private Customer remember(ItemId item, Customer customer) {
+        if (seen.size() >= MAX_SEEN) {
+            seen.clear();
+        }
+        seen.put(item, customer);
+        return customer;
+    }
+
+    private OwnerRecord effective(DefaultRule rule, ItemId item, Customer customer) {
+        return OwnerRules.effective(
+                options.id(), item.customerId(), customer.own(), Optional.of(rule.homeOf(item)), rule);
+    }
+
+    /** As CommandRules see it: rows that were adopted are a first version. */
+    private static long version(Customer customer, OwnerRecord effective) {
+        boolean adopted = customer.own().role() == Role.INHERIT && effective.role() == Role.OWNER;
+        return adopted ? Math.max(1, customer.version()) : customer.version();
+    }
+
+    private ItemSnapshot copy(Optional<String> rows, long bytes, long version) {
+        RowsValue value = new RowsValue(new RowSource(options, pool, rows), bytes);
+        return new ItemSnapshot(Optional.of(value), version, OptionalLong.empty(), List.of());
+    }
+
+    /**
+     * @param rows asked only if the command replaces the rows here; empty if they come in another way
+     * @param maxRows that a freeze returns, or that are deleted; 0 to delete any number
+     */
+    CommandOutcome execute(Connection connection, Call call, Supplier<Optional<String>> rows, int maxRows)
+            throws SQLException {
+        ItemId item = call.item();
+        for (int race = 0; race < MAX_RACES; race++) {
+            Optional<Customer> remembered = Optional.ofNullable(seen.remove(item));
+            Optional<Customer> known = remembered.isPresent()
+                    ? remembered
+                    : Statements.one(
+                            connection, STATE, row -> customer(item, row), item.itemId(), item.customerId(), 0);
+            if (known.isEmpty()) {
+                return new CommandOutcome(false, OwnerRecord.NONE, 0);
+            }
+            Customer customer = known.get();
+            OwnerRecord effective = effective(call.rule(), item, customer);
+            long held = version(customer, effective);
+            Decision decision = CommandRules.decide(customer.own(), effective, held, call.command());
+            if (decision.done()) {
+                Optional<CommandOutcome> outcome =
+                        write(connection, new Change(call, customer, held, decision), rows, maxRows);
+                if (outcome.isPresent()) {
+                    return outcome.get();
+                }
+            } else if (remembered.isEmpty()) {
+                return new CommandOutcome(false, customer.own(), held);
+            }
+            seen.remove(item);
+        }
+        throw options.overloaded();
+    }
+
+    /** Empty, and without effect, if the record was changed since it was seen. */
+    private Optional<CommandOutcome> write(
+            Connection connection, Change change, Supplier<Optional<String>> arriving, int maxRows)
+            throws SQLException {
+        Call call = change.call();
+        Role before = change.before().own().role();
+        OwnerRecord after = change.decision().record();
+        // Also where an earlier stay has left the rows of this version: they will be replaced.
+        boolean takes = (after.role() == Role.SHADOW && before != Role.SHADOW)
+                || change.decision().copy() == CommandRules.Copy.TAKE;
+        String rows = takes ? arriving.get().orElse(null) : null;
+        long version = version(change.before(), change.held(), change.decision(), call.command());
+        return Statements.one(
+                connection,
+                CHANGE,
+                row -> outcome(call, after, version, row),
+                call.item().itemId(),
+                call.item().customerId(),
+                change.before().seen(),
+                after.role().name(),
+                after.epoch(),
+                version,
+                after.fence().epoch(),
+                after.fence().claim(),
+                after.closed(),
+                after.inherited(),
+                after.successor().map(Object::toString).orElse(null),
+                before == Role.PREPARED && after.role() == Role.OWNER,
+                call.command().kind() == Kind.FREEZE,
+                work(change.decision().copy(), call.command().kind(), rows),
+                rows,
+                maxRows,
+                TableGroupStore.FEW_BYTES);
+    }
+
+    private Optional<CommandOutcome> outcome(Call call, OwnerRecord after, long version, ResultSet row)
+            throws SQLException {
+        long seenNow = row.getLong("seen");
+        if (row.wasNull()) {
+            return Optional.empty();
+        }
+        remember(call.item(), new Customer(after, version, seenNow));
+        Optional<ItemSnapshot> finalCopy = call.command().kind() == Kind.FREEZE && version > 0
+                ? Optional.of(copy(Optional.ofNullable(row.getString("copied")), 0, version))
+                : Optional.empty();
+        return Optional.of(new CommandOutcome(true, after, version, finalCopy));
+    }
+
+    private static String work(CommandRules.Copy copy, Kind command, @Nullable String rows) {
+        if (rows != null) {
+            return command == Kind.INSTALL_SHADOW ? "REHEARSE" : "TAKE";
+        }
+        return copy == CommandRules.Copy.DELETE ? "DELETE" : "KEEP";
+    }
+
+    private static long version(Customer before, long held, Decision decision, StoreCommand command) {
+        boolean freezesNow =
+                decision.record().role() == Role.FROZEN && before.own().role() != Role.FROZEN;
+        return switch (decision.copy()) {
+            case KEEP -> held + (freezesNow ? 1 : 0);
+            case TAKE -> command.carried().orElseThrow().version();
+            case DELETE -> 0;
+        };
+    }
+}
