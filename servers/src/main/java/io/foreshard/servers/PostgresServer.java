@@ -167,8 +167,7 @@ public final class PostgresServer extends Server {
                 "--auth=" + (options.password().isEmpty() ? "trust" : "scram-sha-256"),
                 "--encoding=UTF8",
                 "--locale=C.UTF-8",
-                "--no-sync",
-                "--no-instructions"));
+                "--no-sync"));
         if (!options.password().isEmpty()) {
             write(passwordFile, List.of(options.password()));
             command.add("--pwfile=" + passwordFile);

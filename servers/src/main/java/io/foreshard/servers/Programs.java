@@ -38,11 +38,19 @@ public final class Programs {
     }
 
     /**
-     * A program of the newest PostgreSQL installed; Debian keeps them off the PATH.
+     * A program in the folder that {@code FORESHARD_POSTGRES_BIN} names, or of the newest PostgreSQL installed; Debian keeps them off the PATH.
      *
      * @throws ServerException naming the package if PostgreSQL is not installed
      */
     public static Path requirePostgres(String program) {
+        String chosen = System.getenv("FORESHARD_POSTGRES_BIN");
+        if (chosen != null && !chosen.isEmpty()) {
+            return Optional.of(Path.of(chosen, program))
+                    .filter(Files::isExecutable)
+                    .orElseThrow(() -> new ServerException(
+                            Reason.MISSING_BINARY,
+                            "FORESHARD_POSTGRES_BIN: there is no program '" + program + "' in " + chosen));
+        }
         return postgresFolders().stream()
                 .map(folder -> folder.resolve(program))
                 .filter(Files::isExecutable)

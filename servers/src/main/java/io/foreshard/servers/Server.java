@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * restarting keep port and data. Closing it gives the ports back. Not thread-safe: one owner.
  */
 public abstract sealed class Server implements AutoCloseable
-        permits EtcdServer, KafkaServer, PostgresServer, RedisServer {
+        permits EtcdServer, KafkaServer, PgBouncerServer, PostgresServer, RedisServer {
 
     private static final int TAIL_LINES = 15;
     private static final Duration POLL = Duration.ofMillis(40);

@@ -13,10 +13,9 @@ import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.BreakingRelay;
-import io.foreshard.servers.PortLease;
+import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
-import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -139,46 +137,16 @@ class PostgresPoolIT {
     }
 
     @Test
-    void a_pooler_has_to_keep_sessions() throws Exception {
-        try (PortLease port = PortLease.take();
-                PartitionStore owner = PartitionStores.open(options("127.0.0.1", server.port(), "foreshard"))) {
-            DefaultRule rule = new DefaultRule(List.of(owner.id()), 1);
-            owner.initialize(rule);
-            String target = " = host=127.0.0.1 port=" + server.port() + " dbname=foreshard user=foreshard pool_mode=";
-            Path configuration = Files.write(
-                    folder.resolve("pgbouncer.ini"),
-                    List.of(
-                            "[databases]",
-                            "sessions" + target + "session",
-                            "transactions" + target + "transaction",
-                            "[pgbouncer]",
-                            "listen_addr = 127.0.0.1",
-                            "listen_port = " + port.port(),
-                            "unix_socket_dir =",
-                            "auth_type = any",
-                            "ignore_startup_parameters = extra_float_digits"));
-            List<String> command = new ArrayList<>(
-                    List.of(Programs.require("pgbouncer", "pgbouncer").toString(), configuration.toString()));
-            if ("root".equals(System.getProperty("user.name"))) {
-                command.add("--user=postgres");
-            }
-            Process pooler = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("pgbouncer.log").toFile())
-                    .start();
-            try (PartitionStore sessions = PartitionStores.open(options("127.0.0.1", port.port(), "sessions"));
-                    PartitionStore shared = PartitionStores.open(options("127.0.0.1", port.port(), "transactions"))) {
-                while (pooler.isAlive()
-                        && !Files.readString(folder.resolve("pgbouncer.log")).contains("process up")) {
-                    Thread.onSpinWait();
-                }
-                sessions.initialize(rule);
-                StoreException refused = assertThrows(StoreException.class, () -> shared.initialize(rule));
-                assertTrue(
-                        String.valueOf(refused.getMessage()).contains("set pool_mode=session"), refused.getMessage());
-            } finally {
-                pooler.destroy();
-            }
+    void a_pooler_has_to_keep_sessions() {
+        try (PgBouncerServer pooler = PgBouncerServer.start(folder.resolve("pgbouncer"), server, server.user());
+                PartitionStore sessions =
+                        PartitionStores.open(options("127.0.0.1", pooler.port(), PgBouncerServer.SESSIONS));
+                PartitionStore shared =
+                        PartitionStores.open(options("127.0.0.1", pooler.port(), PgBouncerServer.TRANSACTIONS))) {
+            DefaultRule rule = new DefaultRule(List.of(sessions.id()), 1);
+            sessions.initialize(rule);
+            StoreException refused = assertThrows(StoreException.class, () -> shared.initialize(rule));
+            assertTrue(String.valueOf(refused.getMessage()).contains("set pool_mode=session"), refused.getMessage());
         }
     }
 
