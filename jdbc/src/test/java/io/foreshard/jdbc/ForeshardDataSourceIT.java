@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.servers.BreakingRelay;
+import io.foreshard.servers.PgBouncerServer;
+import io.foreshard.servers.PortLease;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.net.URI;
@@ -23,6 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
@@ -37,7 +41,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Customers who move between two PostgreSQL servers while plain JDBC, Spring, Hibernate and jOOQ work for them. */
+/** Customers who move between two PostgreSQL servers while plain JDBC, Spring, Hibernate and jOOQ work for them. The second server is behind a PgBouncer in transaction
+ * mode, where the application has no right but to read and write its tables. */
 class ForeshardDataSourceIT {
 
     private static final String INSERT = "INSERT INTO orders VALUES (?, ?, ?)";
@@ -46,6 +51,7 @@ class ForeshardDataSourceIT {
     private static TemporaryFolder folder;
     private static PostgresServer eu;
     private static PostgresServer us;
+    private static PgBouncerServer pooler;
     private static HomeServer map;
     private static Movers movers;
     private static ForeshardDataSource shop;
@@ -61,7 +67,20 @@ class ForeshardDataSourceIT {
         PGSimpleDataSource any = new PGSimpleDataSource();
         any.setUrl(eu.jdbcUrl());
         any.setUser(eu.user());
-        shop = builder().withoutCustomer(any).build();
+        try (Connection owner = Movers.connect(home("us-1", us))) {
+            owner.createStatement()
+                    .execute("CREATE ROLE app LOGIN; GRANT SELECT, INSERT, UPDATE, DELETE ON customers, orders TO app");
+        }
+        pooler = PgBouncerServer.start(folder.resolve("pgbouncer"), us, "app");
+        shop = builder()
+                .withoutCustomer(any)
+                .pool((home, config) -> {
+                    if (home.partition().equals("us-1")) {
+                        config.setJdbcUrl("jdbc:postgresql://" + pooler.endpoint() + "/" + PgBouncerServer.TRANSACTIONS
+                                + "?prepareThreshold=0");
+                    }
+                })
+                .build();
     }
 
     private static ForeshardDataSource.Builder builder() {
@@ -78,6 +97,7 @@ class ForeshardDataSourceIT {
         shop.close();
         movers.close();
         map.close();
+        pooler.close();
         eu.close();
         us.close();
         folder.close();
@@ -167,7 +187,16 @@ class ForeshardDataSourceIT {
         }
     }
 
-    /** With {@code -Dforeshard.test.migrations=300} the acceptance test of the design. */
+    @Test
+    void a_partition_may_have_several_hosts() throws Exception {
+        try (PortLease nobody = PortLease.take();
+                Connection connection = Movers.connect(new Home(
+                        "eu-1", "eu", "127.0.0.1:" + nobody.port() + ", 127.0.0.1", eu.port(), eu.database(), 1))) {
+            assertEquals("" + eu.port(), Movers.text(connection, "SHOW port"));
+        }
+    }
+
+    /** With {@code -Dforeshard.test.migrations=300} there are at least 10,000 purchases. */
     @Test
     void every_purchase_is_found_although_the_customers_move_all_the_time() throws Exception {
         int migrations = Integer.getInteger("foreshard.test.migrations", 40);
@@ -177,6 +206,7 @@ class ForeshardDataSourceIT {
         }
         Configuration configuration = new Configuration().addAnnotatedClass(Order.class);
         configuration.getProperties().put("hibernate.connection.datasource", shop);
+        Semaphore sold = new Semaphore(0);
         AtomicInteger moved = new AtomicInteger();
         List<Future<Integer>> purchases = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -187,10 +217,15 @@ class ForeshardDataSourceIT {
                     spring(),
                     hibernate(sessions),
                     jooq())) {
-                purchases.add(threads.submit(() -> buyUntil(buyer, customers, moved, migrations)));
+                Buyer counted = customer -> {
+                    buyer.buy(customer);
+                    sold.release();
+                };
+                purchases.add(threads.submit(() -> buyUntil(counted, customers, moved, migrations)));
             }
             Random random = new Random(1);
             while (moved.get() < migrations) {
+                assertTrue(sold.tryAcquire(34, 30, TimeUnit.SECONDS), "nobody buys");
                 movers.move("" + random.nextInt(customers));
                 moved.incrementAndGet();
             }
