@@ -334,7 +334,7 @@ class ForeshardCommandIT {
         sql(
                 servers.eu,
                 "INSERT INTO customers VALUES (42, 'Ann'), (43, 'Bo'); INSERT INTO orders SELECT 42, n FROM"
-                        + " generate_series(1, 2500) n");
+                        + " generate_series(1, 50000) n");
         Outcome tooEarly = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(tooEarly.err().startsWith("shop is not installed in"), tooEarly.err());
         Outcome installed = run("tables", "install", "shop");
@@ -354,13 +354,19 @@ class ForeshardCommandIT {
         assertEquals("FS001", stays.getSQLState());
         assertThrows(SQLException.class, () -> sql(servers.us, "INSERT INTO customers VALUES (44, 'Ed')"));
         assertEquals(0, run("adopt", "shop", "--partition", "eu-1").code());
+        assertEquals(1, run("tables", "remove", "shop", "--dry-run").code(), "customer 7 is elsewhere");
+        // 15 bytes per row: the copy takes longer than executor.stepTimeout.
+        assertEquals(0, run("limit", "copy-bytes-per-second", "100000").code());
         try (RunningExecutor executor = RunningExecutor.start(configuration)) {
             assertTrue(run("map", "get", "42:shop").out().startsWith("42:shop\teu-1"));
+            long start = System.nanoTime();
             Outcome asked = run("migrate", "42:shop", "--to", "us-1");
             assertEquals(0, asked.code(), asked.err());
             TestClient.await(
                     "the move", SOON, () -> run("map", "get", "42:shop").out().startsWith("42:shop\tus-1"));
-            assertEquals(2500, count(servers.us));
+            assertTrue(System.nanoTime() - start > Duration.ofSeconds(6).toNanos(), "faster than the limit");
+            assertEquals(0, run("limit", "copy-bytes-per-second", "--end").code());
+            assertEquals(50_000, count(servers.us));
             SQLException elsewhere =
                     assertThrows(SQLException.class, () -> sql(servers.eu, "INSERT INTO orders VALUES (42, 9)"));
             assertEquals("FS001", elsewhere.getSQLState());

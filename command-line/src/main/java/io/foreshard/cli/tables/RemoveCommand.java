@@ -1,10 +1,12 @@
 package io.foreshard.cli.tables;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -19,12 +21,22 @@ final class RemoveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
+    private boolean dryRun;
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        owner.forEach(owner.deployment().configuration(), (id, installation) -> {
-            installation.remove();
-            out.println("ok      " + id + ": removed");
+        ForeshardConfiguration configuration = owner.deployment().configuration();
+        // A partition that knows of no move would otherwise lose its fence before another one refuses.
+        owner.forEach(configuration, (id, installation) -> installation.requireRemovable());
+        owner.forEach(configuration, (id, installation) -> {
+            if (dryRun) {
+                out.println("-- partition " + id + "\n" + installation.removalScript());
+            } else {
+                installation.remove();
+                out.println("ok      " + id + ": removed");
+            }
         });
         out.flush();
         return 0;

@@ -9,17 +9,16 @@ import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.partitions.tables.TableGroupInstallation.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,37 +67,15 @@ final class TableOwner {
 
     /** Prints all findings, and whether none of them blocks. */
     boolean check(ForeshardConfiguration configuration, PrintWriter out) {
-        Map<PartitionId, List<Finding>> findings = new LinkedHashMap<>();
-        Map<PartitionId, Map<String, List<String>>> columns = new LinkedHashMap<>();
-        int partitions = partitions(configuration).size();
-        forEach(configuration, (id, installation) -> {
-            findings.put(id, new ArrayList<>(installation.check(findings.size(), partitions)));
-            columns.put(id, installation.columns());
+        TableGroupCheck check = new TableGroupCheck();
+        forEach(configuration, check::add);
+        Map<Finding, List<PartitionId>> findings = check.findings();
+        findings.forEach((finding, partitions) -> {
+            String where = partitions.stream().map(PartitionId::name).collect(Collectors.joining(", "));
+            out.println((finding.blocks() ? "BLOCKS  " : "NOTE    ") + where + ": " + finding.problem());
+            out.println("        " + finding.remedy());
         });
-        findings.forEach((id, here) ->
-                columns.values().forEach(other -> here.addAll(missing(columns.getOrDefault(id, Map.of()), other))));
-        boolean clear = true;
-        for (Map.Entry<PartitionId, List<Finding>> partition : findings.entrySet()) {
-            for (Finding finding : new TreeSet<>(partition.getValue())) {
-                out.println(
-                        (finding.blocks() ? "BLOCKS  " : "NOTE    ") + partition.getKey() + ": " + finding.problem());
-                out.println("        " + finding.remedy());
-                clear &= !finding.blocks();
-            }
-        }
-        return clear;
-    }
-
-    private static List<Finding> missing(Map<String, List<String>> here, Map<String, List<String>> other) {
-        List<Finding> missing = new ArrayList<>();
-        here.forEach((table, columns) -> other.getOrDefault(table, List.of()).stream()
-                .filter(column -> !columns.contains(column))
-                .map(column -> new Finding(
-                        true,
-                        "table " + table + " has no column " + column + ", which another partition has",
-                        "ALTER TABLE " + table + " ADD COLUMN " + column + ";"))
-                .forEach(missing::add));
-        return missing;
+        return findings.keySet().stream().noneMatch(Finding::blocks);
     }
 
     static TableGroupConfiguration group(ForeshardConfiguration configuration, String name) {

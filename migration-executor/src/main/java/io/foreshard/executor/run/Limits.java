@@ -1,10 +1,5 @@
 package io.foreshard.executor.run;
 
-import java.util.function.Consumer;
-import java.util.List;
-import java.util.OptionalLong;
-import io.foreshard.core.store.ItemValue.RowsValue;
-
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -13,17 +8,21 @@ import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.OperatorControls;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -154,7 +153,12 @@ public final class Limits {
         }
         CopyPace pace = pace(copy.get().partition());
         // Rows are counted while they travel.
-        long bytes = copy.get().command().carried().filter(sent -> !sent.isOfRows()).map(ItemSnapshot::bytes).orElse(0L);
+        long bytes = copy.get()
+                .command()
+                .carried()
+                .filter(sent -> !sent.isOfRows())
+                .map(ItemSnapshot::bytes)
+                .orElse(0L);
         Duration byBytes = pace.reserveBytes(bytes * sends(at), bytesPerSecond());
         if (copy.get().command().kind() != StoreCommand.Kind.INSTALL_SHADOW) {
             return Optional.empty();
@@ -169,7 +173,9 @@ public final class Limits {
     }
 
     private double bytesPerSecond() {
-        long limit = controls.get().limit(ControlKeys.COPY_BYTES_PER_SECOND).orElse(settings.executor().copyBytesPerSecond());
+        long limit = controls.get()
+                .limit(ControlKeys.COPY_BYTES_PER_SECOND)
+                .orElse(settings.executor().copyBytesPerSecond());
         return (double) Math.max(1, limit) / executors.getAsInt();
     }
 
@@ -179,7 +185,8 @@ public final class Limits {
      * @param held is notified of each wait
      */
     Optional<Effect> pacedRows(Effect effect, Consumer<Hold> held) {
-        if (!(effect instanceof Effect.Send send && send.command() instanceof StoreCommand.InstallShadow install
+        if (!(effect instanceof Effect.Send send
+                && send.command() instanceof StoreCommand.InstallShadow install
                 && install.snapshot().value().orElse(null) instanceof RowsValue rows)) {
             return Optional.empty();
         }
@@ -190,8 +197,12 @@ public final class Limits {
             }
             return wait;
         });
-        ItemSnapshot copy = new ItemSnapshot(Optional.of(paced), install.snapshot().version(), OptionalLong.empty(), List.of());
-        return Optional.of(new Effect.Send(send.item(), send.partition(), new StoreCommand.InstallShadow(install.fence(), copy, install.asOfMillis())));
+        ItemSnapshot copy =
+                new ItemSnapshot(Optional.of(paced), install.snapshot().version(), OptionalLong.empty(), List.of());
+        return Optional.of(new Effect.Send(
+                send.item(),
+                send.partition(),
+                new StoreCommand.InstallShadow(install.fence(), copy, install.asOfMillis())));
     }
 
     private static Optional<Effect.Send> copy(Effect effect) {

@@ -363,9 +363,11 @@ final class RunningMigration {
             roundTrips += Effects.roundTrips(effect, context.settings());
         }
         // A copy of rows takes as long as the customer is large: executor.migrationDeadline ends it.
-        var unused = context.limits().pacedRows(effect, this::note)
+        var unused = context.limits()
+                .pacedRows(effect, this::note)
                 .map(copy -> context.effects().perform(copy, at))
-                .orElseGet(() -> context.effects().perform(effect, at).orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS))
+                .orElseGet(
+                        () -> context.effects().perform(effect, at).orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS))
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         accept(answer);

@@ -11,24 +11,21 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.tables.TableGroupCheck.Column;
+import io.foreshard.partitions.tables.TableGroupCheck.Sequence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,10 +38,25 @@ public final class TableGroupInstallation implements AutoCloseable {
     private static final String INSTALLED = "to_regclass('foreshard_tables.table_group') IS NOT NULL";
 
     private static final String COLUMNS = """
-            SELECT t.name, array_agg(a.attname || ' ' || format_type(a.atttypid, a.atttypmod)) AS columns
+            SELECT t.name, format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod))
             FROM jsonb_to_recordset(?::jsonb) AS t (name text)
             JOIN pg_attribute a ON a.attrelid = to_regclass(t.name) AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
-            GROUP BY t.name
+            """;
+
+    /** Those that the tables own, and those in the defaults of their columns. */
+    private static final String SEQUENCES = """
+            WITH given AS (SELECT to_regclass(name) AS id FROM jsonb_to_recordset(?::jsonb) AS t (name text))
+            SELECT seqrelid::regclass::text, seqstart, seqincrement, seqmin, seqmax FROM pg_sequence
+            WHERE has_table_privilege(seqrelid, 'SELECT') AND seqrelid IN (
+                SELECT objid FROM pg_depend JOIN given ON refobjid = id WHERE classid = 'pg_class'::regclass
+                UNION SELECT refobjid FROM pg_depend JOIN pg_attrdef a ON a.oid = objid JOIN given ON adrelid = id WHERE classid = 'pg_attrdef'::regclass)
+            """;
+
+    private static final String REMOVAL = """
+            SELECT foreshard_tables.release_tables(:group);
+            DELETE FROM foreshard_tables.owner WHERE table_group = :group;
+            DELETE FROM foreshard_tables.table_group WHERE name = :group;
+            DO $$ BEGIN IF NOT EXISTS (SELECT FROM foreshard_tables.table_group) THEN DROP SCHEMA foreshard_tables CASCADE; END IF; END $$;
             """;
 
     private static final String AWAY = """
@@ -107,8 +119,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                         home.map(PartitionId::name),
                         Optional.of(mover),
                         Optional.of(tables()))
-                .map(value ->
-                        value.map(text -> "'" + text.replace("'", "''") + "'").orElse("NULL"))
+                .map(value -> value.map(TableGroupInstallation::literal).orElse("NULL"))
                 .collect(Collectors.joining(", "));
     }
 
@@ -128,53 +139,35 @@ public final class TableGroupInstallation implements AutoCloseable {
                         > 0);
     }
 
-    /**
-     * What is wrong with the tables, or may surprise.
-     *
-     * @param number of this partition among all that may hold the group, from 0
-     */
-    public List<Finding> check(int number, int partitions) {
-        return pool.read(connection -> {
-            try (PreparedStatement query = connection.prepareStatement(resource("check.sql"))) {
-                query.setString(1, tables());
-                query.setString(2, mover);
-                query.setInt(3, number);
-                query.setInt(4, partitions);
-                List<Finding> findings = new ArrayList<>();
-                try (ResultSet row = query.executeQuery()) {
-                    while (row.next()) {
-                        findings.add(new Finding(
-                                row.getBoolean("blocks"), row.getString("problem"), row.getString("remedy")));
-                    }
-                }
-                return findings;
-            }
-        });
+    /** What is wrong with the tables here, or may surprise. */
+    List<Finding> check() {
+        return pool.read(connection -> Statements.list(
+                connection,
+                resource("check.sql"),
+                row -> new Finding(row.getBoolean("blocks"), row.getString("problem"), row.getString("remedy")),
+                tables(),
+                mover));
     }
 
-    /** Names and types of the columns that migrations copy, by table. */
-    public Map<String, List<String>> columns() {
-        return pool.read(connection -> {
-            try (PreparedStatement query = connection.prepareStatement(COLUMNS)) {
-                query.setString(1, tables());
-                Map<String, List<String>> columns = new TreeMap<>();
-                try (ResultSet row = query.executeQuery()) {
-                    while (row.next()) {
-                        Array names = row.getArray("columns");
-                        columns.put(row.getString("name"), Arrays.asList((String[]) names.getArray()));
-                    }
-                }
-                return columns;
-            }
-        });
+    /** Those that migrations copy. */
+    List<Column> columns() {
+        return pool.read(connection ->
+                Statements.list(connection, COLUMNS, row -> new Column(row.getString(1), row.getString(2)), tables()));
+    }
+
+    List<Sequence> sequences() {
+        return pool.read(
+                connection -> Statements.list(connection, SEQUENCES, row -> sequence(connection, row), tables()));
+    }
+
+    private static Sequence sequence(Connection connection, ResultSet row) throws SQLException {
+        long last = number(connection, "SELECT last_value FROM " + row.getString(1));
+        return new Sequence(row.getString(1), row.getLong(2), last, row.getLong(3), row.getLong(4), row.getLong(5));
     }
 
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */
     public void settle(PartitionId home) {
-        pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            Statements.run(connection, LOCK_TIMEOUT);
-            return number(connection, "SELECT 1 FROM foreshard_tables.settle(?, ?)", group.name(), home.name());
-        }));
+        write("SELECT foreshard_tables.settle(?, ?)", group.name(), home.name());
     }
 
     /** Which customers have rows here. */
@@ -188,30 +181,17 @@ public final class TableGroupInstallation implements AutoCloseable {
     }
 
     private Set<String> holders(@Nullable Collection<String> of) {
-        return pool.read(connection -> {
-            try (PreparedStatement query = connection.prepareStatement("SELECT foreshard_tables.holders(?, ?)")) {
-                query.setString(1, group.name());
-                query.setArray(2, of == null ? null : connection.createArrayOf("text", of.toArray()));
-                Set<String> found = new TreeSet<>();
-                try (ResultSet row = query.executeQuery()) {
-                    while (row.next()) {
-                        found.add(row.getString(1));
-                    }
-                }
-                return found;
-            }
-        });
+        return new TreeSet<>(pool.<List<String>>read(connection -> Statements.list(
+                connection,
+                "SELECT foreshard_tables.holders(?, ?::text[])",
+                row -> row.getString(1),
+                group.name(),
+                of == null ? null : of.toArray(String[]::new))));
     }
 
     /** Takes the roles away that an adoption which did not end has given to others than these. */
     public void forgetAllBut(Collection<String> customers) {
-        pool.write(connection -> {
-            try (PreparedStatement query = connection.prepareStatement(FORGET)) {
-                query.setString(1, group.name());
-                query.setArray(2, connection.createArrayOf("text", customers.toArray()));
-                return query.executeUpdate();
-            }
-        });
+        write(FORGET, group.name(), customers.toArray(String[]::new));
     }
 
     /**
@@ -220,51 +200,52 @@ public final class TableGroupInstallation implements AutoCloseable {
      * @param home where they are from this epoch on
      */
     public void place(Collection<String> customers, Home home) {
+        String successor =
+                home.partition().equals(options.id()) ? null : home.partition().name();
+        write(
+                "SELECT foreshard_tables.place(?, ?::text[], ?, ?)",
+                group.name(),
+                customers.toArray(String[]::new),
+                home.epoch(),
+                successor);
+    }
+
+    private void write(String sql, @Nullable Object... arguments) {
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            try (PreparedStatement call = connection.prepareStatement("SELECT foreshard_tables.place(?, ?, ?, ?)")) {
-                call.setString(1, group.name());
-                call.setArray(2, connection.createArrayOf("text", customers.toArray()));
-                call.setLong(3, home.epoch());
-                call.setString(
-                        4,
-                        home.partition().equals(options.id())
-                                ? null
-                                : home.partition().name());
-                return call.execute();
-            }
+            Statements.run(connection, LOCK_TIMEOUT);
+            Statements.call(connection, sql, arguments);
+            return true;
         }));
     }
 
-    /**
-     * Takes the fence off. The tables stay as they are.
-     *
-     * @throws StoreException BROKEN, and nothing changes, if customers are elsewhere than by default
-     */
-    public void remove() {
-        if (!isInstalled()) {
-            return;
+    /** @throws StoreException BROKEN if customers are elsewhere than by default */
+    public void requireRemovable() {
+        long away = isInstalled() ? pool.read(connection -> number(connection, AWAY, group.name())) : 0;
+        if (away > 0) {
+            throw refused("knows " + away + " customers of " + group.name()
+                    + " who have moved; migrate them back first, or both partitions would accept their writes");
         }
-        pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            Statements.run(connection, LOCK_TIMEOUT);
-            long away = number(connection, AWAY, group.name());
-            if (away > 0) {
-                throw refused("knows " + away + " customers of " + group.name()
-                        + " who have moved; migrate them back first, or both partitions would accept their writes");
-            }
-            number(connection, "SELECT 1 FROM foreshard_tables.release_tables(?)", group.name());
-            number(
-                    connection,
-                    "WITH gone AS (DELETE FROM foreshard_tables.owner WHERE table_group = ?) SELECT 1",
-                    group.name());
-            number(
-                    connection,
-                    "WITH gone AS (DELETE FROM foreshard_tables.table_group WHERE name = ?) SELECT 1",
-                    group.name());
-            if (number(connection, "SELECT count(*) FROM foreshard_tables.table_group") == 0) {
-                Statements.run(connection, "DROP SCHEMA foreshard_tables CASCADE");
-            }
-            return true;
-        }));
+    }
+
+    /** The SQL that {@link #remove} runs, for psql. */
+    public String removalScript() {
+        return isInstalled() ? "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + removal() + "COMMIT;\n" : "";
+    }
+
+    private String removal() {
+        return REMOVAL.replace(":group", literal(group.name()));
+    }
+
+    private static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+
+    /** Takes the fence off, after {@link #requireRemovable}. The tables stay as they are. */
+    public void remove() {
+        requireRemovable();
+        if (isInstalled()) {
+            write(removal());
+        }
     }
 
     @Override
@@ -294,16 +275,8 @@ public final class TableGroupInstallation implements AutoCloseable {
         return new StoreException(Code.BROKEN, "partition " + options.id() + " " + why, null);
     }
 
-    private static long number(Connection connection, String sql, String... arguments) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql)) {
-            for (int i = 0; i < arguments.length; i++) {
-                query.setString(i + 1, arguments[i]);
-            }
-            try (ResultSet row = query.executeQuery()) {
-                row.next();
-                return row.getLong(1);
-            }
-        }
+    private static long number(Connection connection, String sql, Object... arguments) throws SQLException {
+        return Statements.one(connection, sql, row -> row.getLong(1), arguments);
     }
 
     private static String functions() {

@@ -1,7 +1,7 @@
 -- What keeps the tables of a group from being migrated, or may surprise, each with the statement that helps. Changes nothing.
--- Parameters: the tables as for foreshard_tables.install(), the role that migrations use, this partition's number among all, and how many there are.
+-- Parameters: the tables as for foreshard_tables.install(), and the role that migrations use.
 WITH parameter AS (
-    SELECT ?::jsonb AS tables, ?::text AS mover, ?::integer AS number, ?::integer AS partitions
+    SELECT ?::jsonb AS tables, ?::text AS mover
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
@@ -64,14 +64,6 @@ UNION ALL
         format('add it to the group: {table: %s, through: %s}', f.conrelid::regclass, f.confrelid::regclass)
     FROM pg_constraint f
     WHERE f.contype = 'f' AND f.conparentid = 0 AND f.confrelid IN (SELECT id FROM present) AND f.conrelid NOT IN (SELECT id FROM present)
-UNION ALL
-    SELECT false, format('%s takes numbers from %s, which other partitions give too', p.id, s.name),
-        format('ALTER SEQUENCE %1$s INCREMENT BY %2$s; SELECT setval(%1$L, (nextval(%1$L) / %2$s + 1) * %2$s + %3$s);', s.name, partitions, number)
-    FROM parameter, present p
-    JOIN pg_depend d ON d.refobjid = p.id AND d.classid = 'pg_class'::regclass AND d.refclassid = 'pg_class'::regclass AND d.deptype IN ('a', 'i')
-    JOIN pg_sequence q ON q.seqrelid = d.objid
-    CROSS JOIN LATERAL (SELECT q.seqrelid::regclass::text AS name) s
-    WHERE q.seqincrement < partitions
 UNION ALL
     SELECT false, format('table %s has no primary key: a customer with more than 20,000 rows cannot be migrated', id), format('ALTER TABLE %s ADD PRIMARY KEY (…);', id)
     FROM present WHERE NOT EXISTS (SELECT FROM pg_index i WHERE i.indrelid = id AND i.indisprimary)

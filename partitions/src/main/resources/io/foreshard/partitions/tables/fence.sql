@@ -42,7 +42,8 @@ CREATE TABLE IF NOT EXISTS foreshard_tables.owner (
     PRIMARY KEY (table_group, customer)
 ) WITH (fillfactor = 70);
 -- log: the number of the copy that is being made of the customer, for which writers log the rows that they touch.
-ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS log bigint;
+-- left_for: the last successor, which an aborted return takes out of the record.
+ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS log bigint, ADD COLUMN IF NOT EXISTS left_for text;
 
 -- id: the row's primary key; position: of the table in its group. Negative: the row was deleted, or got another customer or key, and so did the rows
 -- that belong to a customer through it.
@@ -58,47 +59,41 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.enter(p_group text, p_customer text) RETURNS void
 LANGUAGE plpgsql STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    v_role text;
-    v_successor text;
-    v_arrived timestamptz;
-    v_log bigint;
+    o record;
+    g record;
 BEGIN
     -- The lock and the role are two statements: a single one would read the role as it was before the wait for the lock.
-    -- IF and not PERFORM: an expression costs a fraction of a query, and each transaction comes here.
+    -- Each transaction pays for every expression on its way, and more for a query: hence few of them, and IF in place of PERFORM.
     IF pg_advisory_xact_lock_shared(1179861074, foreshard_tables.slot(p_customer)) IS NULL THEN NULL; END IF;
     IF current_setting('transaction_isolation') = 'read committed' OR current_setting('transaction_read_only') = 'on' THEN
-        SELECT o.role, o.successor, o.arrived, o.log INTO v_role, v_successor, v_arrived, v_log
-        FROM foreshard_tables.owner o WHERE table_group = p_group AND customer = p_customer;
+        SELECT * INTO o FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer;
     ELSE
         -- The snapshot may be older than a freeze. FOR SHARE then fails (40001) instead of reading the past. It needs a row to do so.
         INSERT INTO foreshard_tables.owner (table_group, customer) VALUES (p_group, p_customer) ON CONFLICT DO NOTHING;
-        SELECT o.role, o.successor, o.arrived, o.log INTO v_role, v_successor, v_arrived, v_log
-        FROM foreshard_tables.owner o WHERE table_group = p_group AND customer = p_customer FOR SHARE;
+        SELECT * INTO o FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer FOR SHARE;
     END IF;
-    IF v_role IS NULL OR v_role = 'INHERIT' THEN
-        SELECT CASE WHEN coalesce(g.home, g.partition) = g.partition THEN 'OWNER' ELSE 'RELEASED' END, g.home INTO v_role, v_successor
-        FROM foreshard_tables.table_group g WHERE g.name = p_group;
-        IF NOT FOUND THEN
-            RAISE undefined_object USING MESSAGE = format('there is no table group %s in this database', p_group);
+    IF o.role = 'OWNER' THEN
+        -- An earlier statement of this transaction may have found nothing, because the rows were not here yet. now() is the transaction's start.
+        IF now() < o.arrived THEN
+            RAISE EXCEPTION USING ERRCODE = 'FS002',
+                MESSAGE = format('customer %s of %s has arrived since this transaction began: begin a new one', p_customer, p_group);
         END IF;
-    END IF;
-    IF v_role <> 'OWNER' THEN
-        IF v_role = 'RELEASED' THEN
-            RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = coalesce(v_successor, ''),
+    ELSE
+        SELECT * INTO g FROM foreshard_tables.table_group WHERE name = p_group;
+        IF NOT FOUND OR o.role <> 'INHERIT' OR g.home <> g.partition THEN
+            IF NOT FOUND THEN
+                RAISE undefined_object USING MESSAGE = format('there is no table group %s in this database', p_group);
+            ELSIF o.role NOT IN ('INHERIT', 'RELEASED') THEN
+                RAISE EXCEPTION USING ERRCODE = 'FS002',
+                    MESSAGE = format('customer %s of %s is being migrated: try again in a new transaction', p_customer, p_group);
+            END IF;
+            RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = coalesce(o.successor, o.left_for, nullif(g.home, g.partition), ''),
                 MESSAGE = format('customer %s of %s is not at home here', p_customer, p_group);
         END IF;
-        RAISE EXCEPTION USING ERRCODE = 'FS002',
-            MESSAGE = format('customer %s of %s is being migrated: try again in a new transaction', p_customer, p_group);
     END IF;
-    -- An earlier statement of this transaction may have found nothing, because the rows were not here yet. now() is the transaction's start.
-    IF now() < v_arrived THEN
-        RAISE EXCEPTION USING ERRCODE = 'FS002',
-            MESSAGE = format('customer %s of %s has arrived since this transaction began: begin a new one', p_customer, p_group);
-    END IF;
-    IF set_config('foreshard.entered_' || p_group, p_customer, true) IS NULL THEN NULL; END IF;
-    IF v_log IS NOT NULL THEN -- for the rest of the transaction: a row too many does no harm
-        PERFORM set_config('foreshard.logs_' || p_group, 'on', true);
-    END IF;
+    -- For the rest of the transaction. The triggers let the rows of the entered customer pass; one who is being copied never counts as entered.
+    IF set_config(CASE WHEN o.log IS NULL THEN 'foreshard.entered_' ELSE 'foreshard.logs_' END || p_group,
+        CASE WHEN o.log IS NULL THEN p_customer ELSE 'on' END, true) IS NULL THEN NULL; END IF;
 END
 $$;
 

@@ -40,8 +40,14 @@ BEGIN
     EXECUTE format($f$
         CREATE FUNCTION foreshard_tables.%1$I() RETURNS trigger LANGUAGE plpgsql AS $b$
         BEGIN
+            IF (CASE WHEN OLD.%3$I <> NEW.%3$I THEN false
+                WHEN NEW.%3$I::text = current_setting(%4$L, true) THEN true
+                WHEN foreshard_tables.enter(%2$L, NEW.%3$I::text) IS NOT NULL THEN current_setting(%5$L, true) IS DISTINCT FROM 'on' END) THEN
+                RETURN NEW;
+            END IF;
+            -- The row is deleted, changes its customer, or has to be logged.
+            IF OLD.%3$I <> NEW.%3$I THEN PERFORM foreshard_tables.enter(%2$L, NEW.%3$I::text); END IF;
             IF OLD.%3$I::text IS DISTINCT FROM current_setting(%4$L, true) AND foreshard_tables.enter(%2$L, OLD.%3$I::text) IS NULL THEN NULL; END IF;
-            IF NEW.%3$I::text IS DISTINCT FROM current_setting(%4$L, true) AND foreshard_tables.enter(%2$L, NEW.%3$I::text) IS NULL THEN NULL; END IF;
             IF current_setting(%5$L, true) = 'on' THEN
                 PERFORM foreshard_tables.touch(%2$L, NEW.%3$I::text, %6$s, %8$s);
                 IF TG_OP <> 'INSERT' AND (OLD.%3$I, %7$s) IS DISTINCT FROM (NEW.%3$I, %8$s) THEN
@@ -82,12 +88,13 @@ BEGIN
             v_customer text;
         BEGIN
             -- For the next rows of a parent, all was asked with the first, and the parent's row is locked.
-            IF TG_OP = 'INSERT' AND '=' || NEW.%3$I = current_setting(%4$L, true) THEN
+            IF TG_OP = 'INSERT' AND current_setting(%7$L, true) IS DISTINCT FROM 'on' AND (CASE
+                WHEN '=' || NEW.%3$I = current_setting(%4$L, true) OR current_setting('foreshard.moving', true) <> '' THEN true
+                WHEN foreshard_tables.%5$I(NEW.%3$I, true) = current_setting(%6$L, true) THEN set_config(%4$L, '=' || NEW.%3$I, true) IS NOT NULL END) THEN
                 RETURN NEW;
             END IF;
             IF current_setting('foreshard.moving', true) <> '' THEN
-                IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
-                RETURN NEW;
+                RETURN coalesce(NEW, OLD);
             END IF;
             IF TG_OP <> 'INSERT' THEN
                 -- Without a parent row, this is the cascade of its deletion, for which its own trigger has asked.
@@ -96,15 +103,9 @@ BEGIN
                 IF current_setting(%7$L, true) = 'on' THEN PERFORM foreshard_tables.touch(%2$L, v_customer, %8$s, %9$s); END IF;
                 IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
             END IF;
-            IF TG_OP = 'INSERT' OR NEW.%3$I IS DISTINCT FROM OLD.%3$I THEN
-                v_customer := foreshard_tables.%5$I(NEW.%3$I, true);
-                IF v_customer IS DISTINCT FROM current_setting(%6$L, true) THEN PERFORM foreshard_tables.enter(%2$L, v_customer); END IF;
-            END IF;
-            IF current_setting(%7$L, true) = 'on' THEN
-                PERFORM foreshard_tables.touch(%2$L, v_customer, %8$s, %10$s);
-            ELSIF set_config(%4$L, '=' || NEW.%3$I, true) IS NULL THEN
-                NULL;
-            END IF;
+            IF NEW.%3$I IS DISTINCT FROM OLD.%3$I THEN v_customer := foreshard_tables.%5$I(NEW.%3$I, true); END IF;
+            IF v_customer IS DISTINCT FROM current_setting(%6$L, true) THEN PERFORM foreshard_tables.enter(%2$L, v_customer); END IF;
+            IF current_setting(%7$L, true) = 'on' THEN PERFORM foreshard_tables.touch(%2$L, v_customer, %8$s, %10$s); END IF;
             RETURN NEW;
         END $b$ $f$, p_guard, p_group, p_reference, format('foreshard.parent_%s_%s', p_group, p_position), p_guard || '_parent',
         'foreshard.entered_' || p_group, 'foreshard.logs_' || p_group, p_position,

@@ -171,7 +171,8 @@ BEGIN
     ELSE
         UPDATE foreshard_tables.owner o
         SET role = p_role, epoch = p_epoch, version = p_version, fence_epoch = p_fence_epoch, fence_claim = p_fence_claim, closed = p_closed,
-            inherited = p_inherited, successor = p_successor, arrived = CASE WHEN p_arrives THEN clock_timestamp() ELSE o.arrived END,
+            inherited = p_inherited, successor = p_successor, left_for = coalesce(o.successor, o.left_for),
+            arrived = CASE WHEN p_arrives THEN clock_timestamp() ELSE o.arrived END,
             log = CASE WHEN NOT p_closed AND p_role <> 'RELEASED' THEN o.log END -- also that of an executor that has died
         WHERE o.table_group = p_group AND o.customer = p_customer AND o.xmin::text::bigint = p_seen
         RETURNING o.xmin::text::bigint, o.log INTO seen, v_log;

@@ -3,7 +3,7 @@ package io.foreshard.partitions.tables;
 import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Fence;
@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,9 +31,13 @@ class FenceIT {
 
     private static final AtomicLong NUMBERS = new AtomicLong(1_000);
     private static final String OWNER =
-            "FROM foreshard_tables.owner o WHERE table_group = p_group AND customer = p_customer;";
+            "FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer;";
     private static final String LOCK = "pg_advisory_xact_lock_shared(1179861074, foreshard_tables.slot(p_customer))";
     private static final String LOCKED = "IF " + LOCK + " IS NULL THEN NULL; END IF;";
+    private static final String READ_COMMITTED = "current_setting('transaction_isolation') = 'read committed'";
+    private static final String DEFERRED =
+            "DROP TRIGGER zz_foreshard_row ON visits; CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON visits"
+                    + " INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION foreshard_tables.guard_shop_2()";
 
     private final TwoShops shops = new TwoShops();
 
@@ -45,21 +50,16 @@ class FenceIT {
 
     /** A fence that looks right, made of the real one, and the situation that shows what it lacks. */
     private enum SimplerFence {
-        WITHOUT_LOCK(LOCKED, "", Situation.COMMITTED_AFTER_THE_FREEZE),
-        LOCK_AND_ROLE_IN_ONE_STATEMENT(
-                OWNER, OWNER.replace("FROM ", "FROM " + LOCK + " l, "), Situation.WAITED_FOR_THE_FREEZE),
-        PLAIN_READ_AT_EVERY_LEVEL(
-                "current_setting('transaction_isolation') = 'read committed'",
-                "true",
-                Situation.SNAPSHOT_BEFORE_THE_FREEZE);
+        WITHOUT_LOCK(Situation.COMMITTED_AFTER_THE_FREEZE),
+        LOCK_AND_ROLE_IN_ONE_STATEMENT(Situation.WAITED_FOR_THE_FREEZE),
+        PLAIN_READ_AT_EVERY_LEVEL(Situation.SNAPSHOT_BEFORE_THE_FREEZE),
+        KEY_SHARE_IN_PLACE_OF_THE_LOCK(Situation.COMMITTED_AFTER_THE_FREEZE),
+        READ_AT_COMMIT(Situation.SNAPSHOT_BEFORE_THE_FREEZE),
+        READ_AT_COMMIT_WITH_THE_LOCK(Situation.SNAPSHOT_BEFORE_THE_FREEZE);
 
-        private final String part;
-        private final String simpler;
         private final Situation situation;
 
-        SimplerFence(String part, String simpler, Situation situation) {
-            this.part = part;
-            this.simpler = simpler;
+        SimplerFence(Situation situation) {
             this.situation = situation;
         }
 
@@ -67,9 +67,21 @@ class FenceIT {
             String fence = TableGroupInstallation.resource("fence.sql");
             int start = fence.indexOf("CREATE OR REPLACE FUNCTION foreshard_tables.enter");
             String enter = fence.substring(start, fence.indexOf("$$;", start) + 3);
-            String changed = enter.replace(part, simpler);
-            assertNotEquals(enter, changed, "the fence has no " + part);
-            return this == LOCK_AND_ROLE_IN_ONE_STATEMENT ? changed.replace(LOCKED, "") : changed;
+            String unlocked = replace(enter, LOCKED, "");
+            return switch (this) {
+                case WITHOUT_LOCK -> unlocked;
+                case LOCK_AND_ROLE_IN_ONE_STATEMENT ->
+                    replace(unlocked, OWNER, OWNER.replace("FROM ", "FROM " + LOCK + " l, "));
+                case PLAIN_READ_AT_EVERY_LEVEL -> replace(enter, READ_COMMITTED, "true");
+                case KEY_SHARE_IN_PLACE_OF_THE_LOCK -> replace(unlocked, OWNER, OWNER.replace(";", " FOR KEY SHARE;"));
+                case READ_AT_COMMIT -> replace(unlocked, READ_COMMITTED, "true") + DEFERRED;
+                case READ_AT_COMMIT_WITH_THE_LOCK -> replace(enter, READ_COMMITTED, "true") + DEFERRED;
+            };
+        }
+
+        private static String replace(String sql, String part, String simpler) {
+            assertTrue(sql.contains(part), "the fence has no " + part);
+            return sql.replace(part, simpler);
         }
     }
 
@@ -87,7 +99,9 @@ class FenceIT {
         try {
             assertEquals(1, lostIn(fence.situation));
         } finally {
-            shops.execute(EU, TableGroupInstallation.resource("fence.sql"));
+            try (TableGroupInstallation installation = shops.installation(EU)) {
+                installation.install(Optional.of(EU));
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,12 +44,27 @@ final class Storm {
         this.shops = shops;
         for (PartitionId id : List.of(EU, US)) {
             shops.execute(id, "CREATE TABLE IF NOT EXISTS marks (id uuid PRIMARY KEY)");
+            shops.execute(
+                    id,
+                    "CREATE OR REPLACE FUNCTION reward(c bigint) RETURNS SETOF bigint LANGUAGE sql"
+                            + " AS 'UPDATE customers SET points = points + 1 WHERE id = c RETURNING id'");
         }
         for (int i = 0; i < CUSTOMERS; i++) {
             homes.set(i, EU);
             points[i] = new LongAdder();
             shops.execute(EU, "INSERT INTO customers (id, name) VALUES (" + i + ", 'c')");
+            String order = firstOrder(i);
+            shops.execute(
+                    EU,
+                    "INSERT INTO orders VALUES ('%1$s', %2$s, 0); INSERT INTO order_lines (order_id, article) VALUES ('%1$s', 'first')"
+                            .formatted(order, i));
+            orders.put(order, new int[] {i, 1});
         }
+    }
+
+    /** No writer changes it: a partition shows it, its line and its customer, or none of them. */
+    static String firstOrder(int customer) {
+        return new UUID(0, customer).toString();
     }
 
     void count(String what) {
@@ -117,9 +133,13 @@ final class Storm {
 
     private static void difference(
             String what, List<String> these, List<String> others, int customer, List<String> to) {
-        List<String> left = new ArrayList<>(these);
-        others.forEach(left::remove);
-        left.forEach(one -> to.add(what + " of " + customer + ": " + one));
+        Map<String, Integer> left = new TreeMap<>();
+        others.forEach(one -> left.merge(one, 1, Integer::sum));
+        for (String one : these) {
+            if (left.merge(one, -1, Integer::sum) < 0) {
+                to.add(what + " of " + customer + ": " + one);
+            }
+        }
     }
 
     static PartitionId other(PartitionId home) {

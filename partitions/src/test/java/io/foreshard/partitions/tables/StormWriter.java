@@ -54,6 +54,8 @@ final class StormWriter implements Runnable {
         CHANGE_CUSTOMER,
         DELETE,
         LINE,
+        UPSERT,
+        FUNCTION,
         TRUNCATE
     }
 
@@ -91,6 +93,7 @@ final class StormWriter implements Runnable {
         int session = connection.unwrap(PGConnection.class).getBackendPID();
         Runnable note = () -> {};
         try (Statement statement = connection.createStatement()) {
+            requireAllOrNothing(connection, customer);
             connection.setTransactionIsolation(LEVELS[random.nextInt(LEVELS.length)]);
             connection.setAutoCommit(kind == Kind.VISIT);
             if (random.nextBoolean()) {
@@ -121,6 +124,18 @@ final class StormWriter implements Runnable {
             if (kind != Kind.VISIT) {
                 rollBack(connection);
             }
+        }
+    }
+
+    private static void requireAllOrNothing(Connection connection, int customer) throws SQLException {
+        String parts =
+                "SELECT count(*) FROM (SELECT FROM customers WHERE id = ? UNION ALL SELECT FROM orders WHERE id = ?::uuid"
+                        + " UNION ALL SELECT FROM order_lines WHERE order_id = ?::uuid) parts";
+        connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        String order = Storm.firstOrder(customer);
+        int visible = Statements.one(connection, parts, row -> row.getInt(1), customer, order, order);
+        if (visible != 0 && visible != 3) {
+            throw new AssertionError("a part of customer " + customer + " is visible");
         }
     }
 
@@ -285,6 +300,17 @@ final class StormWriter implements Runnable {
             case LINE -> {
                 statement.execute("INSERT INTO order_lines (order_id, article) VALUES ('" + order + "', 'c')");
                 yield () -> storm.orders.put(order, new int[] {customer, acknowledged(order)[1] + 1});
+            }
+            case UPSERT -> {
+                statement.execute("INSERT INTO customers (id, name) VALUES (" + customer
+                        + ", 'again') ON CONFLICT (id) DO UPDATE SET points = customers.points + 1");
+                yield () -> storm.points[customer].increment();
+            }
+            case FUNCTION -> {
+                try (ResultSet row = statement.executeQuery("SELECT reward(" + customer + ")")) {
+                    one(row.next() ? 1 : 0);
+                }
+                yield () -> storm.points[customer].increment();
             }
             case TRUNCATE -> {
                 statement.execute("SET LOCAL lock_timeout = '5ms'");

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.postgresql.util.PSQLException;
 
 /** A customer's rows in the user's own tables, on two real servers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -139,6 +140,25 @@ class TableGroupStoreIT {
     }
 
     @Test
+    void theRefusalNamesTheHomeAlsoAfterAnAbortedReturn() throws SQLException {
+        ItemId customer = customer();
+        assertEquals("eu", namedHome(US, customer));
+        move(EU, US, customer, attempt());
+        assertEquals("us", namedHome(EU, customer));
+        Fence back = attempt();
+        StoreFixture.moveUpToCommit(shops.store(US), shops.store(EU), customer, back);
+        StoreFixture.done(shops.store(US), customer, new Thaw(back));
+        StoreFixture.done(shops.store(EU), customer, new Drop(back));
+        assertEquals("us", namedHome(EU, customer));
+    }
+
+    private String namedHome(PartitionId at, ItemId customer) {
+        return assertThrows(PSQLException.class, () -> write(at, customer))
+                .getServerErrorMessage()
+                .getDetail();
+    }
+
+    @Test
     void aRowThatDoesNotFitIsFoundBeforeAnybodyHasToWait() throws SQLException {
         ItemId customer = customer();
         ItemId rival = customer();
@@ -228,9 +248,6 @@ class TableGroupStoreIT {
         move(EU, US, customer, attempt());
         for (PartitionId id : List.of(EU, US)) {
             try (TableGroupInstallation installation = shops.installation(id)) {
-                assertTrue(installation.check(0, 2).stream()
-                        .noneMatch(
-                                finding -> finding.blocks() || finding.remedy().startsWith("ALTER SEQUENCE")));
                 assertThrows(StoreException.class, installation::remove);
                 assertTrue(installation.isInstalled());
             }

@@ -61,15 +61,29 @@ final class TwoShops implements AutoCloseable {
             execute(id, script(schema));
             try (TableGroupInstallation installation = installation(id)) {
                 installation.install(Optional.of(EU));
-                // Else both servers would give the lines of one order the same numbers.
-                for (TableGroupInstallation.Finding finding : installation.check(id.equals(EU) ? 0 : 1, 2)) {
-                    if (finding.remedy().startsWith("ALTER SEQUENCE")) {
-                        execute(id, finding.remedy());
-                    }
-                }
             }
         }
+        separateSequences(); // else both servers would give the lines of one order the same numbers
         stores = Map.of(EU, open(EU), US, open(US));
+    }
+
+    Map<TableGroupInstallation.Finding, List<PartitionId>> findings() {
+        TableGroupCheck check = new TableGroupCheck();
+        for (PartitionId id : List.of(EU, US)) {
+            try (TableGroupInstallation installation = installation(id)) {
+                check.add(id, installation);
+            }
+        }
+        return check.findings();
+    }
+
+    /** As the check advises. */
+    void separateSequences() throws SQLException {
+        for (var finding : findings().entrySet()) {
+            if (finding.getKey().remedy().startsWith("ALTER SEQUENCE")) {
+                execute(finding.getValue().get(0), finding.getKey().remedy());
+            }
+        }
     }
 
     private static String script(String name) throws IOException {

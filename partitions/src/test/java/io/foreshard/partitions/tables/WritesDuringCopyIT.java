@@ -62,6 +62,9 @@ class WritesDuringCopyIT {
         CHILDREN_CHANGE_WHILE_THEIR_PARENT_IS_WITH_ANOTHER_CUSTOMER("""
                 UPDATE tasks SET customer_id = 0 WHERE id = #1; DELETE FROM comments WHERE task_id = #1 AND number = 1;
                 INSERT INTO comments VALUES (#1, 3, 'away'); UPDATE tasks SET customer_id = # WHERE id = #1"""),
+        THE_KEY_OF_ANOTHER_CUSTOMERS_PARENT_IS_USED_AGAIN("""
+                INSERT INTO tasks VALUES (#7, 0, #1); INSERT INTO comments VALUES (#7, 1, 'theirs'); DELETE FROM tasks WHERE id = #7;
+                INSERT INTO tasks VALUES (#7, #, #1); INSERT INTO comments VALUES (#7, 2, 'ours')"""),
         THE_WRITER_SPELLS_DATES_DAY_FIRST("""
                 CREATE FUNCTION pg_temp.bill() RETURNS void LANGUAGE sql SET datestyle = 'SQL, DMY'
                     AS $$ UPDATE usage SET calls = 9 WHERE customer_id = # AND day = '2001-02-03' $$;

@@ -1,0 +1,89 @@
+package io.foreshard.partitions.tables;
+
+import static io.foreshard.partitions.tables.TwoShops.EU;
+import static io.foreshard.partitions.tables.TwoShops.US;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.StoreFixture;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The application can work after every step of an installation, also after one that failed. */
+class InstallationIT {
+
+    private static final String PURCHASE =
+            "WITH o AS (INSERT INTO orders (customer_id, amount) VALUES (1, 1) RETURNING id)"
+                    + " INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM o";
+    private static final String TRIGGERS = "SELECT FROM pg_trigger WHERE tgname LIKE 'zz_foreshard%'";
+
+    private final TwoShops shops = new TwoShops();
+
+    InstallationIT() throws SQLException, IOException {
+        shops.execute(EU, "INSERT INTO customers (id, name) VALUES (1, 'Ann')");
+    }
+
+    @AfterEach
+    void stop() {
+        shops.close();
+    }
+
+    @Test
+    void removingInstallingHalfwayAndInstallingAgainLeaveWorkingTables() throws SQLException {
+        try (TableGroupInstallation installation = shops.installation(EU);
+                Connection application = shops.connect(EU)) {
+            Statements.run(application, PURCHASE);
+            installation.remove();
+            assertFalse(installation.isInstalled());
+            Statements.run(application, PURCHASE);
+
+            Statements.run(application, "BEGIN; LOCK order_lines"); // the last table to get its triggers
+            assertThrows(StoreException.class, () -> installation.install(Optional.of(EU)));
+            Statements.run(application, "COMMIT");
+            assertEquals(List.of(), shops.rows(EU, TRIGGERS));
+            Statements.run(application, PURCHASE);
+
+            shops.execute(EU, installation.script(Optional.of(EU)));
+            Statements.run(application, PURCHASE);
+            StoreFixture.move(shops.store(EU), shops.store(US), new ItemId("1", "shop"), new Fence(5, 1));
+            assertEquals(4, shops.rows(US, "SELECT FROM order_lines").size());
+
+            installation.install(Optional.of(EU));
+            assertEquals(
+                    "FS001",
+                    assertThrows(SQLException.class, () -> Statements.run(application, PURCHASE))
+                            .getSQLState());
+        }
+    }
+
+    @Test
+    void sequencesContinueAboveTheNumbersOfEveryPartition() throws SQLException {
+        shops.execute(EU, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 RESTART WITH 500000");
+        shops.separateSequences();
+        String next = "SELECT n % 2, n > 500000 FROM nextval('order_lines_number_seq') n";
+        assertEquals(List.of("(0,t)"), shops.rows(EU, next));
+        assertEquals(List.of("(1,t)"), shops.rows(US, next));
+        assertTrue(shops.findings().keySet().stream()
+                .noneMatch(finding -> finding.problem().startsWith("sequence")));
+        assertTrue(shops.findings().values().stream().allMatch(List.of(EU, US)::equals));
+    }
+
+    @Test
+    void sequencesWithARangeForEachPartitionAreLeftAlone() throws SQLException {
+        shops.execute(EU, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 MAXVALUE 999999");
+        shops.execute(
+                US, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 MINVALUE 1000000 START 1000000 RESTART");
+        assertTrue(shops.findings().keySet().stream()
+                .noneMatch(finding -> finding.problem().startsWith("sequence")));
+    }
+}
