@@ -189,7 +189,7 @@ public final class PostgresServer extends Server {
     }
 
     /** Runs a script with psql, in the database {@code postgres}. */
-    void execute(String sql) {
+    public void execute(String sql) {
         Path script = folder().resolve("script.sql");
         write(script, List.of(sql));
         run(

@@ -99,7 +99,8 @@ class PostgresPoolIT {
     @Test
     void a_changed_password_is_used_by_the_next_login() throws Exception {
         Path access = server.folder().resolve("data/pg_hba.conf");
-        Files.writeString(access, "host all rotating 127.0.0.1/32 scram-sha-256\n" + Files.readString(access));
+        Files.writeString(
+                access, "host all rotating 127.0.0.1/32 md5\n" + Files.readString(access)); // also takes SCRAM
         Path file = Files.writeString(folder.resolve("password"), "first\n");
         execute(pool, "CREATE ROLE rotating LOGIN PASSWORD 'first'");
         execute(pool, "SELECT pg_reload_conf()");

@@ -65,10 +65,8 @@ class WritesDuringCopyIT {
         THE_KEY_OF_ANOTHER_CUSTOMERS_PARENT_IS_USED_AGAIN("""
                 INSERT INTO tasks VALUES (#7, 0, #1); INSERT INTO comments VALUES (#7, 1, 'theirs'); DELETE FROM tasks WHERE id = #7;
                 INSERT INTO tasks VALUES (#7, #, #1); INSERT INTO comments VALUES (#7, 2, 'ours')"""),
-        THE_WRITER_SPELLS_DATES_DAY_FIRST("""
-                CREATE FUNCTION pg_temp.bill() RETURNS void LANGUAGE sql SET datestyle = 'SQL, DMY'
-                    AS $$ UPDATE usage SET calls = 9 WHERE customer_id = # AND day = '2001-02-03' $$;
-                SELECT pg_temp.bill()"""),
+        THE_WRITER_SPELLS_DATES_DAY_FIRST(
+                "SET datestyle = 'SQL, DMY'; UPDATE usage SET calls = 9 WHERE customer_id = # AND day = '2001-02-03'"),
         ROWS_OF_A_PARTITIONED_TABLE_GO_AND_MOVE("""
                 DELETE FROM usage WHERE customer_id = # AND day < '2000-01-20';
                 UPDATE usage SET day = day - 1000 WHERE customer_id = # AND day < '2000-03-01'"""),
@@ -107,14 +105,14 @@ class WritesDuringCopyIT {
 
     /** After the commit there is no way back: a refusal would leave the customer frozen for good. */
     @Test
-    void anExecutorThatTakesOverFindsTheRowsPrepared() throws SQLException {
+    void anExecutorThatTakesOverFindsTheRowsPrepared() {
         ItemId customer = customer(21_000);
         assertTrue(prepareAfter("SELECT", customer).done());
         CommandOutcome again = prepare(customer, new Fence(FENCE.epoch(), 2));
         assertTrue(again.done(), again::toString);
     }
 
-    private ItemId customer(int days) throws SQLException {
+    private ItemId customer(int days) {
         ItemId customer = new ItemId(Integer.toString(++customers), "work");
         execute(EU, """
                 INSERT INTO projects VALUES (#1, #, 'first'), (#2, #, 'second');
@@ -125,7 +123,7 @@ class WritesDuringCopyIT {
         return customer;
     }
 
-    private CommandOutcome prepareAfter(String sql, ItemId customer) throws SQLException {
+    private CommandOutcome prepareAfter(String sql, ItemId customer) {
         StoreFixture.done(
                 shops.store(US),
                 customer,
@@ -140,8 +138,11 @@ class WritesDuringCopyIT {
                 .execute(customer, new Prepare(fence, frozen.finalCopy().orElseThrow()));
     }
 
-    private void execute(PartitionId at, String sql, ItemId customer) throws SQLException {
-        shops.execute(at, sql.replace("#", customer.customerId()));
+    /** In one transaction, by psql: the JDBC driver allows no other DateStyle. */
+    private void execute(PartitionId at, String sql, ItemId customer) {
+        shops.server(at)
+                .execute("\\connect foreshard app\nSET client_encoding = UTF8; BEGIN; "
+                        + sql.replace("#", customer.customerId()) + "; COMMIT;");
     }
 
     private List<String> rows(PartitionId at, ItemId customer) throws SQLException {
