@@ -371,6 +371,15 @@ class ForeshardCommandIT {
                     assertThrows(SQLException.class, () -> sql(servers.eu, "INSERT INTO orders VALUES (42, 9)"));
             assertEquals("FS001", elsewhere.getSQLState());
             TestClient.await("the clean-up", SOON, () -> count(servers.eu) == 0);
+            sql(servers.us, "ALTER TABLE customers ADD CONSTRAINT no_bo CHECK (name <> 'Bo')");
+            assertEquals(0, run("migrate", "43:shop", "--to", "us-1").code());
+            TestClient.await(
+                    "an abort that names the constraint",
+                    SOON,
+                    () -> run("tail", "migration-events")
+                            .out()
+                            .lines()
+                            .anyMatch(line -> line.matches(".*ABORTED.*STORE_REFUSED.*no_bo.*")));
             assertEquals(0, run("migrate", "7:shop", "--to", "eu-1").code());
             TestClient.await(
                     "the move of one who stayed",

@@ -8,12 +8,16 @@ import io.foreshard.core.store.PartitionStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The migration protocol: a pure function from what an executor knows and what happens to what it does next. Thread-safe,
  * since it holds nothing but its limits.
  */
 public final class MigrationProtocol {
+
+    private static final Set<Phase> ABORT_PHASES =
+            Set.of(Phase.DECIDING_ABORT, Phase.THAWING, Phase.DROPPING, Phase.CLOSING, Phase.ABORTED);
 
     private final MigrationLimits limits;
 
@@ -61,7 +65,7 @@ public final class MigrationProtocol {
                 .orElseThrow(() -> new IllegalSignalException(migration, signal));
         Migration next = move(absorb(migration, signal), row, words(signal), now);
         Optional<Effect> effect = row.move() == Move.STAY ? Optional.empty() : PhaseEffects.of(next);
-        return new Step(next, effect, transition(migration, next, row, now), wakeAt(next), Optional.of(row));
+        return new Step(next, effect, transition(migration, next, now), wakeAt(next), Optional.of(row));
     }
 
     private Migration start(
@@ -139,9 +143,18 @@ public final class MigrationProtocol {
     private Migration move(Migration at, Row row, String words, Instant now) {
         return switch (row.move()) {
             case STAY -> at;
-            case REPEAT -> at.again(words);
-            case ENTER -> arrive(at, at.entering(row.to(), now, row.cause(), words), now);
+            case REPEAT -> at.again(at.phase() == Phase.DECIDING_ABORT ? at.detail() : words);
+            case ENTER -> arrive(at, enter(at, row, words, now), now);
         };
+    }
+
+    /** An abort keeps its reason to the end: the state changes, and is reported, only some phases after the signal that led to it. */
+    private static Migration enter(Migration at, Row row, String words, Instant now) {
+        if (!ABORT_PHASES.contains(at.phase()) || !ABORT_PHASES.contains(row.to())) {
+            return at.entering(row.to(), now, row.cause(), words);
+        }
+        boolean ofRetry = at.attempt() > 0 && at.phase() != Phase.DECIDING_ABORT;
+        return at.entering(row.to(), now, at.cause(), ofRetry ? "" : at.detail());
     }
 
     /** What begins or ends on entering a phase. */
@@ -182,7 +195,7 @@ public final class MigrationProtocol {
         return Optional.of(refresh.isBefore(at.abortAt()) ? refresh : at.abortAt());
     }
 
-    private static Optional<Transition> transition(Migration from, Migration to, Row row, Instant now) {
+    private static Optional<Transition> transition(Migration from, Migration to, Instant now) {
         boolean handedOver = from.phase() == Phase.CLAIMING && to.phase() != Phase.CLAIMING;
         boolean vanished = to.phase() == Phase.REFUSED || to.phase() == Phase.STOPPED;
         if (from.state() == to.state() && !handedOver && !vanished) {
@@ -191,7 +204,7 @@ public final class MigrationProtocol {
         return Optional.of(new Transition(
                 Optional.of(from.state()),
                 vanished ? Optional.empty() : Optional.of(to.state()),
-                row.cause(),
+                to.cause(),
                 to.detail(),
                 now,
                 Duration.between(from.stateSince(), now),
