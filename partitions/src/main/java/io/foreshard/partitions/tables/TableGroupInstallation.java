@@ -56,6 +56,9 @@ public final class TableGroupInstallation implements AutoCloseable {
             SELECT foreshard_tables.release_tables(:group);
             DELETE FROM foreshard_tables.owner WHERE table_group = :group;
             DELETE FROM foreshard_tables.table_group WHERE name = :group;
+            """;
+
+    private static final String DROP_UNUSED = """
             DO $$ BEGIN IF NOT EXISTS (SELECT FROM foreshard_tables.table_group) THEN DROP SCHEMA foreshard_tables CASCADE; END IF; END $$;
             """;
 
@@ -108,8 +111,18 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** The SQL that {@link #install} runs, for psql. */
     public String script(Optional<PartitionId> home) {
-        String installation = "SELECT foreshard_tables.install(" + literals(home) + ");\n";
-        return "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + functions() + "\n" + installation + "COMMIT;\n";
+        return script(installation(home));
+    }
+
+    private static String script(List<String> transactions) {
+        return transactions.stream()
+                .map(sql -> "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + sql + "COMMIT;\n")
+                .collect(Collectors.joining());
+    }
+
+    private List<String> installation(Optional<PartitionId> home) {
+        return List.of(
+                resource("schema.sql"), functions() + "\nSELECT foreshard_tables.install(" + literals(home) + ");\n");
     }
 
     private String literals(Optional<PartitionId> home) {
@@ -123,14 +136,9 @@ public final class TableGroupInstallation implements AutoCloseable {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Installs or updates it, in one transaction that holds each table for a moment. */
+    /** Installs or updates it, on all tables or on none. They are locked for a moment. */
     public void install(Optional<PartitionId> home) {
-        pool.write(connection -> PostgresPool.transaction(connection, unused -> {
-            Statements.run(connection, LOCK_TIMEOUT);
-            Statements.run(connection, functions());
-            Statements.run(connection, "SELECT foreshard_tables.install(" + literals(home) + ")");
-            return true;
-        }));
+        installation(home).forEach(this::write);
     }
 
     public boolean isInstalled() {
@@ -229,11 +237,11 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** The SQL that {@link #remove} runs, for psql. */
     public String removalScript() {
-        return isInstalled() ? "BEGIN;\n" + LOCK_TIMEOUT + ";\n" + removal() + "COMMIT;\n" : "";
+        return script(removal());
     }
 
-    private String removal() {
-        return REMOVAL.replace(":group", literal(group.name()));
+    private List<String> removal() {
+        return isInstalled() ? List.of(REMOVAL.replace(":group", literal(group.name())), DROP_UNUSED) : List.of();
     }
 
     private static String literal(String text) {
@@ -243,9 +251,7 @@ public final class TableGroupInstallation implements AutoCloseable {
     /** Takes the fence off, after {@link #requireRemovable}. The tables stay as they are. */
     public void remove() {
         requireRemovable();
-        if (isInstalled()) {
-            write(removal());
-        }
+        removal().forEach(this::write);
     }
 
     @Override

@@ -1,10 +1,39 @@
 -- Puts the triggers of the fence on the tables of a group, takes them off, and adopts the rows that are there.
 
+-- Locks the tables of a group, and further ones, without a deadlock that would end a transaction of the application: if one is busy, all are released, and the
+-- next try begins with that one.
+CREATE OR REPLACE FUNCTION foreshard_tables.lock_tables(p_group text, p_more regclass[]) RETURNS void LANGUAGE plpgsql SET lock_timeout = '100ms' AS $$
+DECLARE
+    v_tables regclass[] := array_remove(ARRAY(
+        SELECT to_regclass(name) FROM foreshard_tables.member WHERE table_group = p_group UNION SELECT unnest(p_more)), NULL);
+    v_table regclass;
+    v_deadline timestamptz := clock_timestamp() + interval '3s';
+BEGIN
+    LOOP
+        BEGIN
+            FOREACH v_table IN ARRAY v_tables LOOP
+                -- Autovacuum gives way after a second.
+                PERFORM set_config('lock_timeout', CASE WHEN v_table = v_tables[1] THEN '1500ms' ELSE '100ms' END, true);
+                EXECUTE format('LOCK TABLE %s', v_table);
+            END LOOP;
+            RETURN;
+        EXCEPTION WHEN lock_not_available THEN
+            IF clock_timestamp() > v_deadline THEN
+                RAISE lock_not_available USING MESSAGE = format('table %s is busy, and nothing was changed; try again', v_table);
+            END IF;
+            v_tables := v_table || array_remove(v_tables, v_table);
+        END;
+        PERFORM pg_sleep(0.02);
+    END LOOP;
+END
+$$;
+
 -- Takes the fence of a group off its tables. What is known of its customers stays.
 CREATE OR REPLACE FUNCTION foreshard_tables.release_tables(p_group text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_guard regprocedure;
 BEGIN
+    PERFORM foreshard_tables.lock_tables(p_group, '{}');
     FOR v_guard IN SELECT p.oid FROM pg_proc p
         WHERE p.pronamespace = 'foreshard_tables'::regnamespace AND p.proname ~ format('^guard_%s_([0-9]+(_log|_parent)?|truncate)$', p_group)
     LOOP
@@ -124,6 +153,7 @@ DECLARE
     v_position integer := 0;
     v_id text[];
 BEGIN
+    PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_tables) AS t (name text)));
     PERFORM foreshard_tables.release_tables(p_group);
     FOR v_table IN
         WITH RECURSIVE given AS (

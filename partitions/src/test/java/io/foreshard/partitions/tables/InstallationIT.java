@@ -16,6 +16,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +49,7 @@ class InstallationIT {
             assertFalse(installation.isInstalled());
             Statements.run(application, PURCHASE);
 
-            Statements.run(application, "BEGIN; LOCK order_lines"); // the last table to get its triggers
+            Statements.run(application, "BEGIN; LOCK order_lines");
             assertThrows(StoreException.class, () -> installation.install(Optional.of(EU)));
             Statements.run(application, "COMMIT");
             assertEquals(List.of(), shops.rows(EU, TRIGGERS));
@@ -63,6 +65,31 @@ class InstallationIT {
                     "FS001",
                     assertThrows(SQLException.class, () -> Statements.run(application, PURCHASE))
                             .getSQLState());
+        }
+    }
+
+    /** It locks the tables in another order than the installation goes through them. */
+    @Test
+    void aBusyApplicationSeesNoErrorWhileTheFenceIsUpdatedRemovedAndInstalled() throws Exception {
+        AtomicBoolean stops = new AtomicBoolean();
+        try (TableGroupInstallation installation = shops.installation(EU);
+                Connection application = shops.connect(EU)) {
+            FutureTask<Integer> purchases = new FutureTask<>(() -> {
+                int count = 0;
+                for (; !stops.get(); count++) {
+                    Statements.run(
+                            application, "BEGIN; " + PURCHASE + "; UPDATE customers SET points = points + 1; COMMIT");
+                }
+                return count;
+            });
+            new Thread(purchases).start();
+            for (int i = 0; i < 3; i++) {
+                installation.install(Optional.of(EU));
+                installation.remove();
+                installation.install(Optional.of(EU));
+            }
+            stops.set(true);
+            assertEquals(List.of("(" + purchases.get() + ")"), shops.rows(EU, "SELECT count(*) FROM orders"));
         }
     }
 

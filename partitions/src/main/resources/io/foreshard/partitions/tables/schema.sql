@@ -1,0 +1,49 @@
+-- What the fence knows. Only adds, in a transaction of its own: writers lock these tables and the application's in either order.
+
+CREATE SCHEMA IF NOT EXISTS foreshard_tables;
+GRANT USAGE ON SCHEMA foreshard_tables TO PUBLIC;
+
+-- home: of customers without a role of their own; null before the group is adopted, when each database accepts all customers.
+CREATE TABLE IF NOT EXISTS foreshard_tables.table_group (
+    name      text PRIMARY KEY,
+    partition text NOT NULL,
+    key_type  text NOT NULL,
+    home      text
+);
+
+-- The tables of a group, parents first. key: the column that holds the customer, if one does; condition: finds the rows of a customer, for format().
+CREATE TABLE IF NOT EXISTS foreshard_tables.member (
+    table_group text NOT NULL,
+    position    integer NOT NULL,
+    name        text NOT NULL,
+    key         text,
+    condition   text NOT NULL,
+    PRIMARY KEY (table_group, position)
+);
+-- id: the columns of the primary key, null without one; reference, parent, parent_id: of a table whose rows belong to the customer of their parent row.
+ALTER TABLE foreshard_tables.member ADD COLUMN IF NOT EXISTS id text[], ADD COLUMN IF NOT EXISTS reference text,
+    ADD COLUMN IF NOT EXISTS parent text, ADD COLUMN IF NOT EXISTS parent_id text;
+
+-- The owner record of a customer, as foreshard.item has it for items. arrived: when the rows last came from another partition, by this server's clock.
+CREATE TABLE IF NOT EXISTS foreshard_tables.owner (
+    table_group text NOT NULL,
+    customer    text NOT NULL,
+    role        text NOT NULL DEFAULT 'INHERIT',
+    epoch       bigint NOT NULL DEFAULT 0,
+    version     bigint NOT NULL DEFAULT 0,
+    fence_epoch bigint NOT NULL DEFAULT 0,
+    fence_claim bigint NOT NULL DEFAULT 0,
+    closed      boolean NOT NULL DEFAULT false,
+    inherited   boolean NOT NULL DEFAULT false,
+    successor   text,
+    arrived     timestamptz,
+    PRIMARY KEY (table_group, customer)
+) WITH (fillfactor = 70);
+-- log: the number of the copy that is being made of the customer, for which writers log the rows that they touch.
+-- left_for: the last successor, which an aborted return takes out of the record.
+ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS log bigint, ADD COLUMN IF NOT EXISTS left_for text;
+
+-- id: the row's primary key; position: of the table in its group. Negative: the row was deleted, or got another customer or key, and so did the rows
+-- that belong to a customer through it.
+CREATE TABLE IF NOT EXISTS foreshard_tables.touched (log bigint NOT NULL, position integer NOT NULL, id text[] NOT NULL);
+CREATE INDEX IF NOT EXISTS touched_log ON foreshard_tables.touched (log);
