@@ -27,7 +27,7 @@ public record ExecutorConfiguration(
         @Setting(
                 value = "5s",
                 range = "100ms..5m",
-                text = "Timeout of one call to a store or to etcd during a migration")
+                text = "Timeout of one call to a store or to etcd during a migration, except the copy of a table group")
         Duration stepTimeout,
 
         @Setting(

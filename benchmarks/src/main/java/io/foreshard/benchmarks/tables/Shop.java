@@ -1,7 +1,5 @@
 package io.foreshard.benchmarks.tables;
 
-import java.sql.ResultSet;
-
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
@@ -15,6 +13,7 @@ import io.foreshard.servers.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;

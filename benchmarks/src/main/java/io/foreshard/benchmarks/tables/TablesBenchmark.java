@@ -133,7 +133,8 @@ public final class TablesBenchmark implements Callable<Integer> {
         return count * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
     }
 
-    private Map<String, Object> pauses(List<Shop> shops, long customer, long rows) throws InterruptedException, SQLException {
+    private Map<String, Object> pauses(List<Shop> shops, long customer, long rows)
+            throws InterruptedException, SQLException {
         RestlessWriter writer = new RestlessWriter(shops, customer);
         Thread thread = new Thread(writer, "writer");
         thread.start();
@@ -163,7 +164,9 @@ public final class TablesBenchmark implements Callable<Integer> {
         }
         double p50 = Percentiles.nearestRank(pauses, 50);
         double p95 = Percentiles.nearestRank(pauses, PERCENTILE);
-        log("%,d rows, %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up", rows, found, p50, p95, moves, given);
+        log(
+                "%,d rows, %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up",
+                rows, found, p50, p95, moves, given);
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("rows", rows);
         report.put("rows_at_end", found);

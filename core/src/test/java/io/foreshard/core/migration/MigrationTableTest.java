@@ -83,11 +83,11 @@ class MigrationTableTest {
 
     @Test
     void the_drawing_in_the_documentation_is_this_table() throws IOException {
-        Path page = Path.of("..", "docs", "migration-protocol.md");
+        Path page = Path.of("..", "docs", "state-machine.md");
         String text = Files.readString(page);
         assertTrue(
                 text.contains(MigrationTable.draw()),
-                () -> "docs/migration-protocol.md must contain this drawing:\n" + MigrationTable.draw());
+                () -> "docs/state-machine.md must contain this drawing:\n" + MigrationTable.draw());
     }
 
     @BeforeAll
