@@ -177,7 +177,7 @@ final class CustomerRecords {
                 after.successor().map(Object::toString).orElse(null),
                 before == Role.PREPARED && after.role() == Role.OWNER,
                 call.command().kind() == Kind.FREEZE,
-                work(change.decision().copy(), call.command().kind(), rows),
+                work(change.decision(), call.command().kind(), rows),
                 rows,
                 maxRows,
                 TableGroupStore.FEW_BYTES);
@@ -196,11 +196,14 @@ final class CustomerRecords {
         return Optional.of(new CommandOutcome(true, after, version, finalCopy));
     }
 
-    private static String work(CommandRules.Copy copy, Kind command, @Nullable String rows) {
+    private static String work(Decision decision, Kind command, @Nullable String rows) {
         if (rows != null) {
             return command == Kind.INSTALL_SHADOW ? "REHEARSE" : "TAKE";
         }
-        return copy == CommandRules.Copy.DELETE ? "DELETE" : "KEEP";
+        // A return takes the place of the earlier move's clean-up, also if its rows were refused before there was a
+        // shadow.
+        boolean leftOver = command == Kind.DROP && decision.record().role() == Role.RELEASED;
+        return leftOver || decision.copy() == CommandRules.Copy.DELETE ? "DELETE" : "KEEP";
     }
 
     private static long version(Customer before, long held, Decision decision, StoreCommand command) {

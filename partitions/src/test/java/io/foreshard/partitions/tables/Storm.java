@@ -101,6 +101,9 @@ final class Storm {
 
     /** Differences between what was acknowledged and what the homes hold. */
     List<String> wrong() throws SQLException {
+        for (PartitionId id : List.of(EU, US)) {
+            shops.execute(id, "ANALYZE orders, order_lines"); // the crashes have kept autovacuum away
+        }
         List<String> wrong = new ArrayList<>();
         for (int customer = 0; customer < CUSTOMERS; customer++) {
             int of = customer;

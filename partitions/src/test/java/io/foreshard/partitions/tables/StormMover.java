@@ -76,6 +76,7 @@ final class StormMover implements Runnable {
                             .done()
                     || !target.execute(item, new InstallShadow(fence, copy.get(), 1))
                             .done()) {
+                storm.count("copy refused");
                 return false;
             }
             CommandOutcome frozen = source.execute(item, new Freeze(fence));

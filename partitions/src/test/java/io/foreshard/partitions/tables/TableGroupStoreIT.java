@@ -152,6 +152,16 @@ class TableGroupStoreIT {
         assertEquals("us", namedHome(EU, customer));
     }
 
+    @Test
+    void aReturnThatIsAbortedBeforeItsCopyDeletesTheOldRows() throws SQLException {
+        ItemId customer = customer();
+        move(EU, US, customer, attempt());
+        StoreFixture.done(shops.store(EU), customer, new Drop(attempt()));
+        assertEquals(List.of(), rows(EU, customer));
+        move(US, EU, customer, attempt());
+        assertEquals(9, rows(EU, customer).size());
+    }
+
     private String namedHome(PartitionId at, ItemId customer) {
         return assertThrows(PSQLException.class, () -> write(at, customer))
                 .getServerErrorMessage()
