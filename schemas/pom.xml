@@ -35,6 +35,7 @@
               <imports>
                 <import>${project.basedir}/src/main/avro/AccessAnomaly.avsc</import>
               </imports>
+              <templateDirectory>${project.basedir}/src/main/templates/</templateDirectory>
               <stringType>String</stringType>
               <fieldVisibility>PRIVATE</fieldVisibility>
               <createSetters>false</createSetters>

@@ -2,16 +2,20 @@ package io.foreshard.schemas.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +80,18 @@ class ReleasedRecordsTest {
         assertTrue(SCHEMAS.size() >= 15, () -> "schemas: " + SCHEMAS.size());
     }
 
+    /** A program written against the release passes the fields of that time, in their order. */
+    private static void requireReleasedConstructor(Schema released, IndexedRecord read) {
+        Object[] values = released.getFields().stream()
+                .map(field -> read.get(read.getSchema().getField(field.name()).pos()))
+                .toArray();
+        Constructor<?> constructor = Arrays.stream(read.getClass().getConstructors())
+                .filter(candidate -> candidate.getParameterCount() == values.length)
+                .findAny()
+                .orElseGet(() -> fail(released.getName() + " has lost its constructor: see templates/record.vm"));
+        assertEquals(read, assertDoesNotThrow(() -> constructor.newInstance(values)));
+    }
+
     private static RecordCodec<? extends SpecificRecord> codec(Topic topic) {
         Class<?> type = SpecificData.get().getClass(topic.schema().orElseThrow());
         return RecordCodec.of(
@@ -91,6 +107,7 @@ class ReleasedRecordsTest {
 
     private static void requireEqual(String path, Object written, Object read) {
         if (written instanceof IndexedRecord record) {
+            requireReleasedConstructor(record.getSchema(), (IndexedRecord) read);
             for (Schema.Field field : record.getSchema().getFields()) {
                 String name = path + '.' + field.name();
                 IndexedRecord now = (IndexedRecord) read;
