@@ -138,12 +138,10 @@ class SidecarProcessIT {
     void a_hint_makes_the_first_read_a_local_one_long_after_the_staleness_bound() throws Exception {
         assertEquals("+OK\r\n", here.call("SET", "traveller:profile", "p"));
         assertEquals("+OK\r\n", here.call("SET", "traveller:cart", "q"));
-        // A fetch that fails is given up until the planner hints again.
-        await("the fetch", SOON, () -> {
-            hint("traveller", List.of("profile", "cart"));
-            TimeUnit.MILLISECONDS.sleep(3000);
-            return counter("foreshard_prefetch_fetched_items_total") >= 2;
-        });
+        // A write that the region learns of after a hint counts against the customer's other hints.
+        TimeUnit.MILLISECONDS.sleep(SidecarWorld.BOUND.toMillis());
+        hint("traveller", List.of("profile", "cart"));
+        await("the fetch", SOON, () -> counter("foreshard_prefetch_fetched_items_total") >= 2);
         TimeUnit.MILLISECONDS.sleep(SidecarWorld.BOUND.toMillis() + 1000);
         double first = counter("foreshard_prefetch_first_access_hits_total");
         double hits = counter("foreshard_prefetch_hits_total");
@@ -161,7 +159,7 @@ class SidecarProcessIT {
                 Topic.PREFETCH_HINTS,
                 PrefetchHint.class,
                 customer,
-                new PrefetchHint("hint-" + now, customer, "us-east", items, now + 1000, 0.5, 60_000L, now));
+                new PrefetchHint("hint-" + now, customer, "us-east", items, now + 1000, 0.9, 60_000L, now));
     }
 
     private static double counter(String name) {
