@@ -18,6 +18,7 @@ import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PostgresServer;
@@ -200,14 +201,14 @@ final class SidecarWorld implements AutoCloseable {
     private static void createTopics(ForeshardConfiguration configuration) {
         Map<String, Object> properties = Map.copyOf(configuration.kafka().clientProperties(EU));
         try (Admin admin = Admin.create(properties)) {
-            var unused = admin.createTopics(Arrays.stream(Topic.values())
+            TopicCreation.create(
+                    admin,
+                    Arrays.stream(Topic.values())
                             .map(topic -> new NewTopic(
                                     configuration.kafka().name(topic),
                                     configuration.kafka().settings(topic).partitions(),
                                     (short) 1))
-                            .toList())
-                    .all()
-                    .get(30, TimeUnit.SECONDS);
+                            .toList());
         } catch (Exception e) {
             throw new IllegalStateException("topics were not created", e);
         }

@@ -13,6 +13,7 @@ import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.redis.CacheCheck;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
+import io.foreshard.schemas.topics.TopicCreation;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -43,7 +42,6 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 /** Asks every server of a deployment once, and creates what is missing if it shall. One line each. For one thread. */
 final class Checkup {
 
-    private static final long KAFKA_TIMEOUT_SECONDS = 20;
     private static final Duration CHANGES_KEPT = Duration.ofHours(1);
 
     private final Deployment deployment;
@@ -137,7 +135,7 @@ final class Checkup {
         properties.put("request.timeout.ms", "5000");
         properties.put("default.api.timeout.ms", "10000");
         try (Admin admin = Admin.create(properties)) {
-            Set<String> present = get("Describe", admin.listTopics().names());
+            Set<String> present = get("Describe", () -> admin.listTopics().names());
             Set<String> missing = new TreeSet<>();
             for (Topic topic : Topic.values()) {
                 missing.add(configuration.kafka().name(topic));
@@ -159,15 +157,16 @@ final class Checkup {
         for (Topic topic : Topic.values()) {
             resources.put(topic, new ConfigResource(ConfigResource.Type.TOPIC, kafka.name(topic)));
         }
-        Map<ConfigResource, Config> settings =
-                get("DescribeConfigs", admin.describeConfigs(resources.values()).all());
+        Map<ConfigResource, Config> settings = get(
+                "DescribeConfigs",
+                () -> admin.describeConfigs(resources.values()).all());
         Map<String, TopicDescription> descriptions = get(
                 "Describe",
-                admin.describeTopics(
+                () -> admin.describeTopics(
                                 Arrays.stream(Topic.values()).map(kafka::name).toList())
                         .allTopicNames());
         TopicSettingsCheck check = new TopicSettingsCheck(
-                kafka, get("Describe", admin.describeCluster().nodes()).size());
+                kafka, get("Describe", () -> admin.describeCluster().nodes()).size());
         List<String> losses = new ArrayList<>();
         resources.forEach((topic, resource) -> {
             Config present = Objects.requireNonNull(settings.get(resource));
@@ -189,7 +188,8 @@ final class Checkup {
                 new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET);
         get(
                 "AlterConfigs",
-                admin.incrementalAlterConfigs(Map.of(topic, List.of(compact))).all());
+                () -> admin.incrementalAlterConfigs(Map.of(topic, List.of(compact)))
+                        .all());
         out.println("CHANGED kafka: topic " + topic.name()
                 + " has cleanup.policy=compact now; what it lost before is not back, so publish policies and run"
                 + " 'foreshard reload' again if you had");
@@ -200,8 +200,10 @@ final class Checkup {
                 .filter(topic -> missing.contains(configuration.kafka().name(topic)))
                 .map(this::newTopic)
                 .toList();
-        if (!topics.isEmpty()) {
-            get("Create", admin.createTopics(topics).all());
+        try {
+            TopicCreation.create(admin, topics);
+        } catch (KafkaException e) {
+            throw failure("Create", e);
         }
     }
 
@@ -219,20 +221,19 @@ final class Checkup {
     }
 
     /** @param right that the user needs for it */
-    private <T> T get(String right, KafkaFuture<T> answer) {
-        String where = configuration.kafka().bootstrapServersFrom(deployment.region(configuration));
+    private <T> T get(String right, Supplier<KafkaFuture<T>> request) {
         try {
-            return answer.get(KAFKA_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure("interrupted", e);
-        } catch (ExecutionException | TimeoutException | KafkaException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            String hint =
-                    cause instanceof PolicyViolationException || cause instanceof InvalidReplicationFactorException
-                            ? "; set kafka.replicationFactor"
-                            : "; check that Kafka runs there, and its protocol, user, password and rights";
-            throw new CommandFailure("at " + where + ": " + MissingRight.explain(cause, right) + hint, e);
+            return TopicCreation.onceKnown(request);
+        } catch (KafkaException e) {
+            throw failure(right, e);
         }
+    }
+
+    private CommandFailure failure(String right, KafkaException cause) {
+        String where = configuration.kafka().bootstrapServersFrom(deployment.region(configuration));
+        String hint = cause instanceof PolicyViolationException || cause instanceof InvalidReplicationFactorException
+                ? "; set kafka.replicationFactor"
+                : "; check that Kafka runs there, and its protocol, user, password and rights";
+        return new CommandFailure("at " + where + ": " + MissingRight.explain(cause, right) + hint, cause);
     }
 }

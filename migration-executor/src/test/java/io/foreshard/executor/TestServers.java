@@ -6,6 +6,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.JavaProgram;
@@ -108,7 +109,9 @@ public final class TestServers implements AutoCloseable {
 
     public static void createTopics(ForeshardConfiguration configuration) throws Exception {
         try (Admin admin = Admin.create(Map.copyOf(configuration.kafka().clientProperties(EU)))) {
-            admin.createTopics(Arrays.stream(Topic.values())
+            TopicCreation.create(
+                    admin,
+                    Arrays.stream(Topic.values())
                             .map(topic -> new NewTopic(
                                             configuration.kafka().name(topic),
                                             configuration
@@ -117,9 +120,7 @@ public final class TestServers implements AutoCloseable {
                                                     .partitions(),
                                             (short) 1)
                                     .configs(topic.compacted() ? Map.of("cleanup.policy", "compact") : Map.of()))
-                            .toList())
-                    .all()
-                    .get();
+                            .toList());
         }
     }
 

@@ -8,6 +8,7 @@ import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.schemas.topics.ReliableProducer;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaServer;
 import java.lang.reflect.Proxy;
@@ -47,10 +48,8 @@ class ChangePublisherIT {
         try (KafkaServer kafka = KafkaServer.start(folder, KafkaOptions.single())) {
             Map<String, String> client = Map.of("bootstrap.servers", kafka.bootstrapServers());
             try (Admin admin = Admin.create(Map.copyOf(client))) {
-                admin.createTopics(
-                                List.of(new NewTopic("schemas", 1, (short) 1), new NewTopic("changes", 1, (short) 1)))
-                        .all()
-                        .get();
+                TopicCreation.create(
+                        admin, List.of(new NewTopic("schemas", 1, (short) 1), new NewTopic("changes", 1, (short) 1)));
             }
             try (ReliableProducer producer = new ReliableProducer(client, "schemas", List.of("changes"))) {
                 assertTrue(producer.awaitOpen(Duration.ofSeconds(30)));

@@ -7,6 +7,7 @@ import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.KafkaConfiguration.SaslMechanism;
 import io.foreshard.configuration.KafkaConfiguration.SecurityProtocol;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaServer;
 import java.nio.file.Path;
@@ -61,11 +62,11 @@ class OutboxIT {
 
     private static void create(KafkaServer kafka) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
-            admin.createTopics(Stream.of(Topic.SCHEMAS, Topic.MIGRATION_EVENTS, Topic.DEAD_LETTERS)
+            TopicCreation.create(
+                    admin,
+                    Stream.of(Topic.SCHEMAS, Topic.MIGRATION_EVENTS, Topic.DEAD_LETTERS)
                             .map(topic -> new NewTopic(topic.topicName(), 1, (short) 1))
-                            .toList())
-                    .all()
-                    .get();
+                            .toList());
         }
     }
 

@@ -90,7 +90,7 @@ public final class TopicChecks {
         return Admin.create(properties);
     }
 
-    private static <T> T get(KafkaFuture<T> answer, Duration timeout) {
+    static <T> T get(KafkaFuture<T> answer, Duration timeout) {
         try {
             return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

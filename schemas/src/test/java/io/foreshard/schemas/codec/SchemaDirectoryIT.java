@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.schemas.AccessEvent;
+import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.KafkaServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ class SchemaDirectoryIT {
         properties = Map.of("bootstrap.servers", kafka.bootstrapServers());
         try (Admin admin = Admin.create(properties)) {
             NewTopic schemas = new NewTopic("schemas", 2, (short) 1).configs(Map.of("cleanup.policy", "compact"));
-            admin.createTopics(List.of(schemas)).all().get();
+            TopicCreation.create(admin, List.of(schemas));
         }
     }
 

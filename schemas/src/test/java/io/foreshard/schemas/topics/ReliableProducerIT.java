@@ -35,9 +35,8 @@ class ReliableProducerIT {
     static void start() throws Exception {
         kafka = KafkaServer.start(folder, KafkaOptions.single().withLogin());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
-            admin.createTopics(List.of(new NewTopic(SCHEMAS, 1, (short) 1), new NewTopic(TOPIC, 2, (short) 1)))
-                    .all()
-                    .get();
+            TopicCreation.create(
+                    admin, List.of(new NewTopic(SCHEMAS, 1, (short) 1), new NewTopic(TOPIC, 2, (short) 1)));
         }
     }
 

@@ -38,9 +38,7 @@ class TopicFollowerIT {
             try (Admin admin = Admin.create(properties);
                     var producer =
                             new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
-                admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1)))
-                        .all()
-                        .get();
+                TopicCreation.create(admin, List.of(new NewTopic(TOPIC, 1, (short) 1)));
                 TopicFollower<ItemChange> follower = follower(kafka, read);
                 Thread thread = new Thread(follower);
                 thread.start();
