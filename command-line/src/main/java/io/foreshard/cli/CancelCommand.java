@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cancel",
-        mixinStandardHelpOptions = true,
         description = "Aborts the migration of an item that is not committed yet, and waits for its end.")
 final class CancelCommand extends EtcdCommand {
 
@@ -26,16 +24,12 @@ final class CancelCommand extends EtcdCommand {
     @Parameters(paramLabel = "CUSTOMER:ITEM")
     private String item = "";
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "30",
-            description = "How long to wait; default: ${DEFAULT-VALUE}")
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait; default: ${DEFAULT-VALUE}")
     private long timeoutSeconds = 30;
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) throws InterruptedException {
-        ItemId id = Deployment.item(item);
+    String run(EtcdClient client) throws InterruptedException {
+        ItemId id = ItemId.parse(item);
         MigrationRecords records = new MigrationRecords(client);
         StoredRecord found =
                 records.get(id).orElseThrow(() -> new CommandFailure("no migration of " + item + " is under way"));

@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -20,12 +19,12 @@ final class CustomerItems {
     private CustomerItems() {}
 
     /** The home of each item that its home partition holds; copies and shadows elsewhere are left out. */
-    static Map<ItemId, Home> homes(
-            Deployment deployment, ForeshardConfiguration configuration, EtcdClient etcd, String customerId) {
+    static Map<ItemId, Home> homes(Deployment deployment, EtcdClient etcd, String customerId) {
         ShardMap map = new ShardMap(etcd);
         Map<ItemId, Home> homes = new TreeMap<>((one, other) -> one.key().compareTo(other.key()));
-        for (PartitionConfiguration partition : configuration.partitions().values()) {
-            try (PartitionStore store = deployment.store(configuration, partition)) {
+        for (PartitionConfiguration partition :
+                deployment.configuration().partitions().values()) {
+            try (PartitionStore store = deployment.store(partition)) {
                 Optional<String> after = Optional.empty();
                 List<PartitionStore.Listed> page;
                 do {

@@ -2,7 +2,6 @@ package io.foreshard.cli;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -10,12 +9,14 @@ import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that every command takes, and the way from them to the servers. For one thread. */
+/** The options that every command takes, and the way from them to the servers. For one execution by one thread. */
 public final class Deployment {
 
     @Option(
@@ -31,46 +32,42 @@ public final class Deployment {
             description = "Region to connect from; default: the first of the control plane")
     private String from = "";
 
+    private @Nullable ForeshardConfiguration loaded;
+
+    /** Read at the first call. */
     public ForeshardConfiguration configuration() {
-        return ForeshardConfiguration.load(Path.of(config));
+        if (loaded == null) {
+            loaded = ForeshardConfiguration.load(Path.of(config));
+        }
+        return loaded;
     }
 
-    public Region region(ForeshardConfiguration configuration) {
-        return from.isEmpty() ? configuration.controlPlaneRegions().get(0) : knownRegion(configuration, from);
+    public Region region() {
+        return from.isEmpty() ? configuration().controlPlaneRegions().get(0) : knownRegion(from);
     }
 
-    public EtcdClient etcd(ForeshardConfiguration configuration) {
-        return EtcdClient.connect(ConfiguredEtcd.options(configuration.etcd(), region(configuration)));
+    public EtcdClient etcd() {
+        return EtcdClient.connect(ConfiguredEtcd.options(configuration().etcd(), region()));
     }
 
-    public Map<String, Object> kafka(ForeshardConfiguration configuration) {
-        return new HashMap<>(configuration.kafka().clientProperties(region(configuration)));
+    public Map<String, Object> kafka() {
+        return new HashMap<>(configuration().kafka().clientProperties(region()));
     }
 
-    /** For a consumer without a group; where records have been deleted meanwhile it continues with the next ones. */
-    public Map<String, Object> kafkaConsumer(ForeshardConfiguration configuration) {
-        Map<String, Object> properties = kafka(configuration);
-        properties.put("enable.auto.commit", false);
-        properties.put("allow.auto.create.topics", false);
-        properties.put("auto.offset.reset", "earliest");
-        properties.put("default.api.timeout.ms", "10000");
-        return properties;
+    public String topicName(Topic topic) {
+        return configuration().kafka().name(topic);
     }
 
-    public AsyncPartitionStore store(ForeshardConfiguration configuration, PartitionConfiguration partition) {
-        return PartitionStores.open(ConfiguredPartitions.options(configuration, partition, region(configuration))
+    public AsyncPartitionStore store(PartitionConfiguration partition) {
+        return PartitionStores.open(ConfiguredPartitions.options(configuration(), partition, region())
                 .withMaximumConnections(2));
     }
 
-    public static ItemId item(String text) {
-        return ItemId.parse(text);
-    }
-
-    public static Region knownRegion(ForeshardConfiguration configuration, String name) {
+    Region knownRegion(String name) {
         Region region = new Region(name);
-        if (!configuration.regions().contains(region)) {
-            throw new CommandFailure(
-                    "region " + name + " is not in the configuration, which has " + configuration.regions());
+        if (!configuration().regions().contains(region)) {
+            throw new CommandFailure("region " + name + " is not in the configuration, which has "
+                    + configuration().regions());
         }
         return region;
     }
@@ -82,5 +79,23 @@ public final class Deployment {
                     + configuration.partitions().keySet());
         }
         return id;
+    }
+
+    // For callers that pass the result of configuration() back.
+
+    public Region region(ForeshardConfiguration configuration) {
+        return region();
+    }
+
+    public EtcdClient etcd(ForeshardConfiguration configuration) {
+        return etcd();
+    }
+
+    public Map<String, Object> kafka(ForeshardConfiguration configuration) {
+        return kafka();
+    }
+
+    public AsyncPartitionStore store(ForeshardConfiguration configuration, PartitionConfiguration partition) {
+        return store(partition);
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
@@ -10,7 +9,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "drain",
-        mixinStandardHelpOptions = true,
         description =
                 "Stops migrations into a partition. What is there stays, and new customers may still start there.")
 final class DrainCommand extends EtcdCommand {
@@ -25,8 +23,8 @@ final class DrainCommand extends EtcdCommand {
     private String reason = "by an operator";
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) {
-        PartitionId id = Deployment.known(configuration, partition);
+    String run(EtcdClient client) {
+        PartitionId id = Deployment.known(deployment.configuration(), partition);
         ControlKeys keys = new ControlKeys(client);
         if (end) {
             keys.endDrain(id);

@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -22,30 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a migration would do, given the present state of etcd and the two stores. Writes nothing. For one thread. */
-final class DryRun {
-
-    private final Deployment deployment;
-    private final ForeshardConfiguration configuration;
-    private final EtcdClient etcd;
-    private final ItemId item;
-    private final Home home;
-    private final PartitionId target;
-    private final List<String> obstacles = new ArrayList<>();
-
-    DryRun(
-            Deployment deployment,
-            ForeshardConfiguration configuration,
-            EtcdClient etcd,
-            ItemId item,
-            Home home,
-            PartitionId target) {
-        this.deployment = deployment;
-        this.configuration = configuration;
-        this.etcd = etcd;
-        this.item = item;
-        this.home = home;
-        this.target = target;
-    }
+record DryRun(Deployment deployment, EtcdClient etcd, ItemId item, Home home, PartitionId target) {
 
     /**
      * Whether nothing blocks the move, as far as etcd, the stores and the policies show.
@@ -53,11 +29,13 @@ final class DryRun {
      * @param policy the one that counts for the item
      */
     boolean print(PrintWriter out, Optional<OperatorPolicy> policy) {
+        List<String> obstacles = new ArrayList<>();
+        Topology topology = deployment.configuration().toTopology();
         PartitionId source = home.partition();
         out.println(VisibleText.of(item) + ": from " + source + " at epoch " + home.epoch() + " to " + target);
-        Optional<PartitionStore.Held> held = look(source);
+        Optional<PartitionStore.Held> held = look(source, obstacles);
         Optional<ItemSnapshot> copy = held.flatMap(PartitionStore.Held::snapshot);
-        Optional<PartitionStore.Held> there = look(target);
+        Optional<PartitionStore.Held> there = look(target, obstacles);
         long bytes =
                 copy.flatMap(ItemSnapshot::value).map(value -> value.size()).orElse(0L);
         copy.ifPresent(found -> out.println("copy: version " + found.version() + ", " + bytes + " bytes, "
@@ -67,8 +45,8 @@ final class DryRun {
         }
         there.ifPresent(now -> out.println("at the target now: " + now.own().role() + ", highest attempt "
                 + now.own().fence().epoch()));
-        controls();
-        policy.flatMap(found -> new AllowedHomes(configuration.toTopology()).refusalOfRequest(found, target))
+        controls(topology, obstacles);
+        policy.flatMap(found -> new AllowedHomes(topology).refusalOfRequest(found, target))
                 .ifPresent(obstacles::add);
         new MigrationRecords(etcd)
                 .get(item)
@@ -76,7 +54,6 @@ final class DryRun {
                         + " is under way, in state " + found.record().state()));
         steps(out, source);
         obstacles.forEach(obstacle -> out.println("BLOCKED  " + obstacle));
-        out.flush();
         return obstacles.isEmpty();
     }
 
@@ -90,7 +67,7 @@ final class DryRun {
                 "etcd: COMMITTED, and the map names " + target + "; " + target
                         + ": PREPARED with the final copy (together; a large copy goes first)",
                 target + ": active; " + source + ": redirects (together)",
-                "etcd: COOLDOWN for " + configuration.executor().cooldown(),
+                "etcd: COOLDOWN for " + deployment.configuration().executor().cooldown(),
                 source + ": delete the copy, keep the owner record",
                 "etcd: remove the record and the lock");
         for (int i = 0; i < steps.size(); i++) {
@@ -98,9 +75,9 @@ final class DryRun {
         }
     }
 
-    private Optional<PartitionStore.Held> look(PartitionId id) {
+    private Optional<PartitionStore.Held> look(PartitionId id, List<String> obstacles) {
         try (PartitionStore store =
-                deployment.store(configuration, configuration.partition(id).orElseThrow())) {
+                deployment.store(deployment.configuration().partition(id).orElseThrow())) {
             return Optional.of(store.inspect(item));
         } catch (StoreException e) {
             obstacles.add(String.valueOf(e.getMessage()));
@@ -108,9 +85,8 @@ final class DryRun {
         }
     }
 
-    private void controls() {
+    private void controls(Topology topology, List<String> obstacles) {
         OperatorControls set = new ControlKeys(etcd).read();
-        Topology topology = configuration.toTopology();
         Region from = topology.regionOf(home.partition()).orElseThrow();
         Region to = topology.regionOf(target).orElseThrow();
         if (set.isPaused(item, from, to)) {
@@ -120,7 +96,7 @@ final class DryRun {
             obstacles.add("it is held by an operator: it would wait in state READY");
         }
         if (set.isDraining(target)) {
-            obstacles.add("" + target + " is being drained: nothing may migrate into it");
+            obstacles.add(target + " is being drained: nothing may migrate into it");
         }
     }
 }

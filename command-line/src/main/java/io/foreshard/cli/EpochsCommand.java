@@ -1,15 +1,12 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.partitions.etcd.EpochFloor;
 import io.foreshard.partitions.etcd.EtcdClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "epochs",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows the lowest epoch to come, and raises it after etcd was restored from a backup.",
             "A restored etcd counts from an older revision, and stores refuse epochs below what they have obeyed."
@@ -25,9 +22,9 @@ final class EpochsCommand extends EtcdCommand {
     private long above = NONE;
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) {
+    String run(EtcdClient client) {
         if (above < NONE) {
-            throw new ParameterException(spec.commandLine(), "--raise-above " + above + ": expected 0 or more");
+            throw wrongUse("--raise-above " + above + ": expected 0 or more");
         }
         EpochFloor floor = new EpochFloor(client);
         return "the lowest epoch to come is " + (above == NONE ? floor.next() : floor.raise(above));

@@ -1,20 +1,9 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.partitions.etcd.EtcdClient;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** A command that reads or changes what is in etcd, and prints one line about it. */
-abstract class EtcdCommand implements Callable<Integer> {
-
-    @Mixin
-    Deployment deployment = new Deployment();
-
-    @Spec
-    CommandSpec spec = CommandSpec.create();
+abstract class EtcdCommand extends DeploymentCommand {
 
     /**
      * Does it.
@@ -22,15 +11,12 @@ abstract class EtcdCommand implements Callable<Integer> {
      * @return the line to print
      * @throws CommandFailure if it cannot be done
      */
-    abstract String run(ForeshardConfiguration configuration, EtcdClient client) throws InterruptedException;
+    abstract String run(EtcdClient client) throws InterruptedException;
 
     @Override
-    public final Integer call() throws InterruptedException {
-        ForeshardConfiguration configuration = deployment.configuration();
-        try (EtcdClient client = deployment.etcd(configuration)) {
-            String line = run(configuration, client);
-            spec.commandLine().getOut().println(line);
-            spec.commandLine().getOut().flush();
+    protected final int run() throws InterruptedException {
+        try (EtcdClient client = deployment.etcd()) {
+            out().println(run(client));
             return 0;
         }
     }

@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
@@ -9,10 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(
-        name = "hold",
-        mixinStandardHelpOptions = true,
-        description = "Lets migrations copy an item, but not switch its home until the hold ends.")
+@Command(name = "hold", description = "Lets migrations copy an item, but not switch its home until the hold ends.")
 final class HoldCommand extends EtcdCommand {
 
     @Parameters(paramLabel = "CUSTOMER:ITEM")
@@ -25,8 +21,8 @@ final class HoldCommand extends EtcdCommand {
     private String reason = "by an operator";
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) {
-        ItemId id = Deployment.item(item);
+    String run(EtcdClient client) {
+        ItemId id = ItemId.parse(item);
         ControlKeys keys = new ControlKeys(client);
         if (end) {
             keys.endHold(id);

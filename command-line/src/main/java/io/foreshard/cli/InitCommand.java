@@ -1,25 +1,12 @@
 package io.foreshard.cli;
 
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
-@Command(
-        name = "init",
-        mixinStandardHelpOptions = true,
-        description = "Creates topics, the default rule and every store, and checks every server.")
-final class InitCommand implements Callable<Integer> {
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+@Command(name = "init", description = "Creates topics, the default rule and every store, and checks every server.")
+final class InitCommand extends DeploymentCommand {
 
     @Override
-    public Integer call() {
-        return new Checkup(deployment, spec.commandLine().getOut(), true).run();
+    protected int run() {
+        return new Checkup(deployment, out(), true).run();
     }
 }

@@ -1,41 +1,20 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.schemas.LedgerEntry;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
-import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "ledger",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints what placement has achieved: treated customers beside the control group, predicted beside actual"
                     + " savings.",
             "A stay of an item in a partition counts when it has ended, a long one day by day."
         })
-final class LedgerCommand implements Callable<Integer> {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class LedgerCommand extends DeploymentCommand {
 
     @Option(
             names = "--since",
@@ -50,26 +29,12 @@ final class LedgerCommand implements Callable<Integer> {
     private boolean json;
 
     @Override
-    public Integer call() {
-        ForeshardConfiguration configuration = deployment.configuration();
-        Map<String, Object> properties = deployment.kafkaConsumer(configuration);
-        Instant begin = since;
-        LedgerTotals totals = new LedgerTotals(begin == null ? Long.MIN_VALUE : begin.toEpochMilli());
-        PrintWriter out = spec.commandLine().getOut();
-        try (SchemaDirectory schemas =
-                        new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), TIMEOUT);
-                var consumer =
-                        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            RecordCodec<LedgerEntry> codec = RecordCodec.of(LedgerEntry.class, schemas);
-            new TopicReading(consumer, configuration.kafka().name(Topic.PLACEMENT_LEDGER))
-                    .all(records -> records.forEach(record -> codec.tryDecode(record.value())
-                            .ifDecodedOrElse(
-                                    totals::add,
-                                    rejected ->
-                                            spec.commandLine().getErr().println("unreadable: " + rejected.detail()))));
+    protected int run() {
+        LedgerTotals totals = new LedgerTotals(since == null ? Long.MIN_VALUE : since.toEpochMilli());
+        try (TopicReading ledger = new TopicReading(deployment, Topic.PLACEMENT_LEDGER)) {
+            ledger.all(ledger.decoding(LedgerEntry.class, totals::add, err()::println));
         }
-        out.print(json ? totals.json() + "\n" : totals.table());
-        out.flush();
+        out().print(json ? totals.json() + "\n" : totals.table());
         return 0;
     }
 }

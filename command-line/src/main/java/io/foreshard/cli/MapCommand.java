@@ -3,6 +3,7 @@ package io.foreshard.cli;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Located;
@@ -31,13 +32,10 @@ final class MapCommand implements Runnable {
     }
 
     @Command(name = "get", mixinStandardHelpOptions = true, description = "The home of one item.")
-    int get(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER:ITEM") String item) {
-        try (EtcdClient client = deployment.etcd(deployment.configuration())) {
-            Located located = new ShardMap(client).locate(Deployment.item(item));
-            PrintWriter out = spec.commandLine().getOut();
-            print(out, item, located.home(), "\tby " + located.level());
-            out.flush();
-            return 0;
+    void get(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER:ITEM") String item) {
+        try (EtcdClient client = deployment.etcd()) {
+            Located located = new ShardMap(client).locate(ItemId.parse(item));
+            print(item, located.home(), "\tby " + located.level());
         }
     }
 
@@ -45,20 +43,17 @@ final class MapCommand implements Runnable {
             name = "list",
             mixinStandardHelpOptions = true,
             description = "Where the migrated items of a customer live, and in the last line (CUSTOMER:*) all others.")
-    int list(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER") String customer) {
-        try (EtcdClient client = deployment.etcd(deployment.configuration())) {
+    void list(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER") String customer) {
+        try (EtcdClient client = deployment.etcd()) {
             ShardMap map = new ShardMap(client);
-            PrintWriter out = spec.commandLine().getOut();
             Optional<MapEntry> all = map.customer(customer);
-            all.ifPresent(entry -> print(out, customer, entry));
+            all.ifPresent(entry -> print(customer, entry));
             for (ShardMapChange.OfItem item : map.items(customer)) {
-                item.entry().ifPresent(entry -> print(out, item.item().key(), entry));
+                item.entry().ifPresent(entry -> print(item.item().key(), entry));
             }
             if (all.isEmpty()) {
-                map.rule().ifPresent(rule -> print(out, customer + ":*", rule.homeOf(customer), "\tby RULE"));
+                map.rule().ifPresent(rule -> print(customer + ":*", rule.homeOf(customer), "\tby RULE"));
             }
-            out.flush();
-            return 0;
         }
     }
 
@@ -68,36 +63,32 @@ final class MapCommand implements Runnable {
             description =
                     "After etcd was restored from a backup, and while no executor runs: takes over what the stores"
                             + " know of later moves, and makes new epochs higher than theirs.")
-    int restore(@Mixin Deployment deployment) {
+    void restore(@Mixin Deployment deployment) {
+        PrintWriter err = spec.commandLine().getErr();
         ForeshardConfiguration configuration = deployment.configuration();
-        PrintWriter out = spec.commandLine().getOut();
-        try (EtcdClient client = deployment.etcd(configuration)) {
+        try (EtcdClient client = deployment.etcd()) {
             MapRestoration restoration = new MapRestoration(client);
             for (PartitionConfiguration partition : configuration.partitions().values()) {
-                try (AsyncPartitionStore store = deployment.store(configuration, partition)) {
+                try (AsyncPartitionStore store = deployment.store(partition)) {
                     long entered = restoration.takeOver(
-                            store,
-                            seen -> spec.commandLine()
-                                    .getErr()
-                                    .println(partition.id() + ": " + seen + " items looked at"));
-                    out.println(partition.id() + ": " + entered + " entries were missing or outdated");
+                            store, seen -> err.println(partition.id() + ": " + seen + " items looked at"));
+                    out().println(partition.id() + ": " + entered + " entries were missing or outdated");
                 }
             }
-            out.println("the lowest epoch to come is " + restoration.raiseEpochs());
-            out.flush();
-            return 0;
+            out().println("the lowest epoch to come is " + restoration.raiseEpochs());
         }
     }
 
-    private static void print(PrintWriter out, String name, MapEntry entry) {
-        print(
-                out,
-                name,
-                entry.home(),
-                entry.migrationId().map(id -> "\tby migration " + id).orElse(""));
+    private void print(String name, MapEntry entry) {
+        String reason = entry.migrationId().map(id -> "\tby migration " + id).orElse("");
+        print(name, entry.home(), reason);
     }
 
-    private static void print(PrintWriter out, String name, Home home, String reason) {
-        out.println(VisibleText.of(name) + "\t" + home.partition() + "\tepoch " + home.epoch() + reason);
+    private void print(String name, Home home, String reason) {
+        out().println(VisibleText.of(name) + "\t" + home.partition() + "\tepoch " + home.epoch() + reason);
+    }
+
+    private PrintWriter out() {
+        return new PrintWriter(spec.commandLine().getOut(), true);
     }
 }

@@ -1,16 +1,12 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(
-        name = "pause",
-        mixinStandardHelpOptions = true,
-        description = "Stops new migrations and freezes, everywhere or for one region or item.")
+@Command(name = "pause", description = "Stops new migrations and freezes, everywhere or for one region or item.")
 final class PauseCommand extends EtcdCommand {
 
     @Mixin
@@ -20,10 +16,10 @@ final class PauseCommand extends EtcdCommand {
     private String reason = "by an operator";
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) {
+    String run(EtcdClient client) {
         ControlKeys keys = new ControlKeys(client);
         scope.apply(
-                configuration,
+                deployment,
                 region -> keys.pause(region, reason),
                 item -> keys.pause(item, reason),
                 () -> keys.pauseAll(reason));

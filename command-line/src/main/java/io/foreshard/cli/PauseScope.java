@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.VisibleText;
@@ -18,16 +17,12 @@ final class PauseScope {
     @Option(names = "--item", paramLabel = "CUSTOMER:ITEM", description = "Only this item")
     private String item = "";
 
-    void apply(
-            ForeshardConfiguration configuration,
-            Consumer<Region> ofRegion,
-            Consumer<ItemId> ofItem,
-            Runnable ofEverything) {
+    void apply(Deployment deployment, Consumer<Region> ofRegion, Consumer<ItemId> ofItem, Runnable ofEverything) {
         if (!region.isEmpty()) {
-            ofRegion.accept(Deployment.knownRegion(configuration, region));
+            ofRegion.accept(deployment.knownRegion(region));
         }
         if (!item.isEmpty()) {
-            ofItem.accept(Deployment.item(item));
+            ofItem.accept(ItemId.parse(item));
         }
         if (region.isEmpty() && item.isEmpty()) {
             ofEverything.run();

@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
@@ -26,25 +25,18 @@ public final class Publication {
 
     /** @throws CommandFailure if Kafka does not acknowledge it in time */
     public static <T extends SpecificRecord> void send(
-            Deployment deployment,
-            ForeshardConfiguration configuration,
-            Topic topic,
-            byte[] key,
-            RecordCodec<T> codec,
-            List<T> values) {
-        Map<String, Object> properties = ProducerSettings.reliable(deployment.kafka(configuration));
+            Deployment deployment, Topic topic, byte[] key, Class<T> type, List<T> values) {
+        Map<String, Object> properties = ProducerSettings.reliable(deployment.kafka());
         properties.put("max.block.ms", "10000");
-        try (ReliableProducer producer = new ReliableProducer(
-                properties,
-                configuration.kafka().name(Topic.SCHEMAS),
-                List.of(configuration.kafka().name(topic)))) {
+        RecordCodec<T> codec = RecordCodec.of(type);
+        String name = deployment.topicName(topic);
+        try (var producer = new ReliableProducer(properties, deployment.topicName(Topic.SCHEMAS), List.of(name))) {
             if (!producer.awaitOpen(TIMEOUT)) {
                 throw new CommandFailure(producer.obstacle());
             }
             List<Future<?>> sent = new ArrayList<>();
             for (T value : values) {
-                sent.add(producer.send(
-                        new ProducerRecord<>(configuration.kafka().name(topic), key, codec.encode(value))));
+                sent.add(producer.send(new ProducerRecord<>(name, key, codec.encode(value))));
             }
             for (Future<?> record : sent) {
                 record.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -1,13 +1,12 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
-import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -25,44 +24,30 @@ final class Requests {
     private Requests() {}
 
     /** Asks for a move that is cut over as soon as it is copied. @return the id of the migration */
-    static String send(
-            Deployment deployment, ForeshardConfiguration configuration, ItemId item, Home home, PartitionId target) {
-        MigrationRequest request = request(configuration, item, home, target, null);
-        send(deployment, configuration, item.customerId(), List.of(request));
+    static String send(Deployment deployment, ItemId item, Home home, PartitionId target) {
+        MigrationRequest request = request(deployment, item, home, target, null);
+        send(deployment, item.customerId(), List.of(request));
         return request.getId();
     }
 
     /** Asks for moves of several items of one customer. @return the id of the group */
-    static String sendGroup(
-            Deployment deployment,
-            ForeshardConfiguration configuration,
-            String customerId,
-            Map<ItemId, Home> items,
-            PartitionId target) {
+    static String sendGroup(Deployment deployment, String customerId, Map<ItemId, Home> items, PartitionId target) {
         String group = "operator-" + UUID.randomUUID();
         List<MigrationRequest> requests = items.entrySet().stream()
-                .map(one -> request(configuration, one.getKey(), one.getValue(), target, group))
+                .map(one -> request(deployment, one.getKey(), one.getValue(), target, group))
                 .toList();
-        send(deployment, configuration, customerId, requests);
+        send(deployment, customerId, requests);
         return group;
     }
 
-    private static void send(
-            Deployment deployment,
-            ForeshardConfiguration configuration,
-            String customerId,
-            List<MigrationRequest> requests) {
-        Publication.send(
-                deployment,
-                configuration,
-                Topic.MIGRATION_REQUESTS,
-                RecordKeys.ofCustomer(customerId),
-                RecordCodec.of(MigrationRequest.class),
-                requests);
+    private static void send(Deployment deployment, String customerId, List<MigrationRequest> requests) {
+        byte[] key = RecordKeys.ofCustomer(customerId);
+        Publication.send(deployment, Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, requests);
     }
 
     private static MigrationRequest request(
-            ForeshardConfiguration configuration, ItemId item, Home home, PartitionId target, @Nullable String group) {
+            Deployment deployment, ItemId item, Home home, PartitionId target, @Nullable String group) {
+        TimeScale scale = deployment.configuration().timeScale();
         Instant now = Instant.now();
         return MigrationRequest.newBuilder()
                 .setId("operator-" + UUID.randomUUID())
@@ -73,11 +58,8 @@ final class Requests {
                 .setExpectedEpoch(home.epoch())
                 .setVerdict(Verdict.CONFIDENT)
                 .setTrigger(RequestTrigger.OPERATOR)
-                .setCreatedAt(configuration.timeScale().toEventTime(now).toEpochMilli())
-                .setDeadline(configuration
-                        .timeScale()
-                        .toEventTime(now.plus(DEADLINE))
-                        .toEpochMilli())
+                .setCreatedAt(scale.toEventTime(now).toEpochMilli())
+                .setDeadline(scale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
                 .setReason("asked for by an operator")
                 .setGroup(group)
                 .build();

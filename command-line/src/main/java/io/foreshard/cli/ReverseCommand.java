@@ -1,6 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.EtcdClient;
@@ -11,7 +10,6 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reverse",
-        mixinStandardHelpOptions = true,
         description = {
             "Asks the executors to reverse the latest migration of an item.",
             "During its cooldown that is fast: the old home still has a copy, which is brought up to date."
@@ -22,8 +20,8 @@ final class ReverseCommand extends EtcdCommand {
     private String item = "";
 
     @Override
-    String run(ForeshardConfiguration configuration, EtcdClient client) {
-        ItemId id = Deployment.item(item);
+    String run(EtcdClient client) {
+        ItemId id = ItemId.parse(item);
         MapEntry entry = new ShardMap(client)
                 .items(id.customerId()).stream()
                         .filter(one -> one.item().equals(id))
@@ -32,8 +30,8 @@ final class ReverseCommand extends EtcdCommand {
                         .orElseThrow(() -> new CommandFailure(item + " was never moved: it has no entry of its own"));
         PartitionId back = entry.previous()
                 .orElseThrow(() -> new CommandFailure("the entry of " + item + " names no home before this one"));
-        String migration = Requests.send(
-                deployment, configuration, id, entry.home(), Deployment.known(configuration, back.name()));
+        String migration =
+                Requests.send(deployment, id, entry.home(), Deployment.known(deployment.configuration(), back.name()));
         return "requested " + migration + ", from " + entry.home().partition() + " back to " + back
                 + "; follow it with: foreshard migrations";
     }

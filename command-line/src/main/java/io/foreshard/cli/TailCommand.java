@@ -1,44 +1,25 @@
 package io.foreshard.cli;
 
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.schemas.codec.SchemaDirectory;
+import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.schemas.codec.Topic;
 import java.io.PrintWriter;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "tail",
         aliases = "scores",
-        mixinStandardHelpOptions = true,
         description = "Prints the records of a topic as JSON lines; as 'scores', those of mobility-scores.")
-final class TailCommand implements Callable<Integer> {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class TailCommand extends DeploymentCommand {
 
     @Parameters(arity = "0..1", paramLabel = "TOPIC", defaultValue = "mobility-scores")
     private String topicName = "mobility-scores";
@@ -59,45 +40,36 @@ final class TailCommand implements Callable<Integer> {
     private @Nullable Integer limit;
 
     @Override
-    public Integer call() {
+    protected int run() {
         if (limit != null && limit < 1) {
             throw new CommandFailure("--limit " + limit + ": expected at least 1");
         }
-        ForeshardConfiguration configuration = deployment.configuration();
+        KafkaConfiguration kafka = deployment.configuration().kafka();
         Topic topic = Topic.ofTopicName(topicName)
                 .orElseThrow(() -> new CommandFailure("no topic '" + topicName + "'; expected one of "
                         + Arrays.stream(Topic.values()).map(Topic::topicName).toList()));
-        Map<String, Object> properties = deployment.kafkaConsumer(configuration);
-        String schemas = configuration.kafka().name(Topic.SCHEMAS);
-        try (SchemaDirectory directory = new SchemaDirectory(properties, schemas, TIMEOUT);
-                var consumer =
-                        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            RecordText text = new RecordText(topic, directory, configuration.kafka());
-            print(text, new TopicReading(consumer, configuration.kafka().name(topic)));
+        try (TopicReading reading = new TopicReading(deployment, topic)) {
+            RecordText text = new RecordText(topic, reading.schemas(), kafka);
+            PrintWriter lines = new PrintWriter(out(), true);
+            read(reading, record -> lines.println(text.of(record.value())));
         }
         return 0;
     }
 
-    private void print(RecordText text, TopicReading reading) {
-        PrintWriter out = spec.commandLine().getOut();
-        Consumer<ConsumerRecords<byte[], byte[]>> reader = messages -> {
-            messages.forEach(message -> out.println(text.of(message.value())));
-            out.flush();
-        };
+    private void read(TopicReading reading, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         if (follow) {
-            reading.follow(reader);
+            reading.follow(() -> {}, reader);
         } else if (limit == null) {
             reading.since(since, Long.MAX_VALUE, reader);
         } else {
-            latest(reading, limit).forEach(message -> out.println(text.of(message.value())));
-            out.flush();
+            latest(reading, limit).forEach(reader);
         }
     }
 
     /** The latest records of all Kafka partitions together, by their time. */
     private List<ConsumerRecord<byte[], byte[]>> latest(TopicReading reading, int count) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-        reading.since(since, count, messages -> messages.forEach(records::add));
+        reading.since(since, count, records::add);
         records.sort(Comparator.comparingLong(ConsumerRecord::timestamp));
         return records.subList(Math.max(0, records.size() - count), records.size());
     }

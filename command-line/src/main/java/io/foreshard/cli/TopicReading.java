@@ -1,5 +1,9 @@
 package io.foreshard.cli;
 
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.SchemaDirectory;
+import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -7,50 +11,56 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Reads a topic without a consumer group: existing or new records. For one thread. */
-public final class TopicReading {
+public final class TopicReading implements AutoCloseable {
 
-    private static final Duration POLL = Duration.ofMillis(300);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private final String topic;
+    private final SchemaDirectory schemas;
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final List<TopicPartition> partitions;
 
-    public TopicReading(KafkaConsumer<byte[], byte[]> consumer, String topic) {
-        this.consumer = consumer;
-        this.partitions = IntStream.range(0, count(consumer, topic))
-                .mapToObj(number -> new TopicPartition(topic, number))
-                .toList();
-        consumer.assign(partitions);
+    /** Where records have been deleted meanwhile it continues with the next ones. */
+    public TopicReading(Deployment deployment, Topic topic) {
+        Map<String, Object> properties = deployment.kafka();
+        properties.put("enable.auto.commit", false);
+        properties.put("allow.auto.create.topics", false);
+        properties.put("auto.offset.reset", "earliest");
+        properties.put("default.api.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
+        this.topic = deployment.topicName(topic);
+        this.schemas = new SchemaDirectory(properties, deployment.topicName(Topic.SCHEMAS), TIMEOUT);
+        this.consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    /** Only the Kafka partition that holds this key. */
-    TopicReading(KafkaConsumer<byte[], byte[]> consumer, String topic, byte[] key) {
-        this.consumer = consumer;
-        this.partitions =
-                List.of(new TopicPartition(topic, BuiltInPartitioner.partitionForKey(key, count(consumer, topic))));
-        consumer.assign(partitions);
+    public SchemaSource schemas() {
+        return schemas;
     }
 
-    private static int count(KafkaConsumer<byte[], byte[]> consumer, String topic) {
-        int count = consumer.partitionsFor(topic).size();
-        if (count == 0) {
-            throw new CommandFailure("topic '" + topic + "' does not exist; run foreshard init");
-        }
-        return count;
+    /** A reader that passes on the value of each record, or a line about why it has none. */
+    public <T extends SpecificRecord> Consumer<ConsumerRecord<byte[], byte[]>> decoding(
+            Class<T> type, Consumer<T> onValue, Consumer<String> onUnreadable) {
+        RecordCodec<T> codec = RecordCodec.of(type, schemas);
+        return record -> codec.tryDecode(record.value())
+                .ifDecodedOrElse(onValue, rejected -> onUnreadable.accept("unreadable: " + rejected.detail()));
     }
 
     /** Passes on all existing records. */
-    public void all(Consumer<ConsumerRecords<byte[], byte[]>> reader) {
-        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-        consumer.seekToBeginning(partitions);
-        while (partitions.stream().anyMatch(one -> consumer.position(one) < ends.getOrDefault(one, 0L))) {
-            reader.accept(consumer.poll(POLL));
-        }
+    public void all(Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        since(Instant.EPOCH, Long.MAX_VALUE, reader);
+    }
+
+    /** Passes on all existing records of the Kafka partition that holds this key. */
+    void partitionOf(byte[] key, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        int number = BuiltInPartitioner.partitionForKey(key, partitions().size());
+        read(List.of(new TopicPartition(topic, number)), Instant.EPOCH, Long.MAX_VALUE, reader);
     }
 
     /**
@@ -58,7 +68,16 @@ public final class TopicReading {
      *
      * @param limit how many of each Kafka partition at most, the latest ones
      */
-    public void since(Instant begin, long limit, Consumer<ConsumerRecords<byte[], byte[]>> reader) {
+    public void since(Instant begin, long limit, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        read(partitions(), begin, limit, reader);
+    }
+
+    private void read(
+            List<TopicPartition> partitions,
+            Instant begin,
+            long limit,
+            Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        consumer.assign(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
         Map<TopicPartition, Long> starts = new HashMap<>(consumer.beginningOffsets(partitions));
         if (begin.isAfter(Instant.EPOCH)) {
@@ -70,15 +89,35 @@ public final class TopicReading {
         }
         starts.forEach((one, start) -> consumer.seek(one, Math.max(start, ends.getOrDefault(one, 0L) - limit)));
         while (partitions.stream().anyMatch(one -> consumer.position(one) < ends.getOrDefault(one, 0L))) {
-            reader.accept(consumer.poll(POLL));
+            consumer.poll(POLL).forEach(reader);
         }
     }
 
-    /** Passes on new records until the thread is interrupted. */
-    void follow(Consumer<ConsumerRecords<byte[], byte[]>> reader) {
-        consumer.seekToEnd(partitions);
+    /** Passes on every record that is written after {@code started} was called, until the thread is interrupted. */
+    void follow(Runnable started, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        List<TopicPartition> partitions = partitions();
+        consumer.assign(partitions);
+        consumer.endOffsets(partitions).forEach(consumer::seek);
+        started.run();
         while (!Thread.currentThread().isInterrupted()) {
-            reader.accept(consumer.poll(POLL));
+            consumer.poll(POLL).forEach(reader);
+        }
+    }
+
+    private List<TopicPartition> partitions() {
+        int count = consumer.partitionsFor(topic).size();
+        if (count == 0) {
+            throw new CommandFailure("topic '" + topic + "' does not exist; run foreshard init");
+        }
+        return IntStream.range(0, count)
+                .mapToObj(number -> new TopicPartition(topic, number))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        try (schemas) {
+            consumer.close();
         }
     }
 }

@@ -11,19 +11,14 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** Compares the settings of topics in Kafka with what Foreshard relies on. Immutable. */
-final class TopicSettingsCheck {
+/**
+ * Compares the settings of topics in Kafka with what Foreshard relies on. Immutable.
+ *
+ * @param brokers in the cluster
+ */
+record TopicSettingsCheck(KafkaConfiguration kafka, int brokers) {
 
     private static final String ALTER = "kafka-configs --alter --entity-type topics --entity-name ";
-
-    private final KafkaConfiguration kafka;
-    private final int brokers;
-
-    /** @param brokers in the cluster */
-    TopicSettingsCheck(KafkaConfiguration kafka, int brokers) {
-        this.kafka = kafka;
-        this.brokers = brokers;
-    }
 
     /** Whether records will vanish that have to stay. */
     static boolean losesRecords(Topic topic, Config settings) {

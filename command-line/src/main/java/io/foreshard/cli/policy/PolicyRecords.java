@@ -6,33 +6,28 @@ import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.Publication;
 import io.foreshard.cli.TopicReading;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
-import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** The topic {@code placement-policies}, as commands read and write it. For one thread. */
 public final class PolicyRecords {
@@ -40,13 +35,11 @@ public final class PolicyRecords {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Deployment deployment;
-    private final ForeshardConfiguration configuration;
     private final String topic;
 
-    public PolicyRecords(Deployment deployment, ForeshardConfiguration configuration) {
+    public PolicyRecords(Deployment deployment) {
         this.deployment = deployment;
-        this.configuration = configuration;
-        this.topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
+        this.topic = deployment.topicName(Topic.PLACEMENT_POLICIES);
     }
 
     /**
@@ -74,19 +67,11 @@ public final class PolicyRecords {
 
     /** Reads the whole topic. */
     public Content read() {
-        Map<String, Object> properties = deployment.kafka(configuration);
-        properties.put("enable.auto.commit", false);
-        properties.put("allow.auto.create.topics", false);
-        properties.put("default.api.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
         SortedMap<String, PlacementPolicy> byId = new TreeMap<>();
         SortedMap<String, String> unreadable = new TreeMap<>();
-        String schemas = configuration.kafka().name(Topic.SCHEMAS);
-        try (SchemaDirectory directory = new SchemaDirectory(properties, schemas, TIMEOUT);
-                var consumer =
-                        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            RecordCodec<PlacementPolicy> codec = RecordCodec.of(PlacementPolicy.class, directory);
-            new TopicReading(consumer, topic)
-                    .all(records -> records.forEach(record -> take(record, codec, byId, unreadable)));
+        try (TopicReading policies = new TopicReading(deployment, Topic.PLACEMENT_POLICIES)) {
+            RecordCodec<PlacementPolicy> codec = RecordCodec.of(PlacementPolicy.class, policies.schemas());
+            policies.all(record -> take(record, codec, byId, unreadable));
         } catch (KafkaException e) {
             throw new CommandFailure("topic '" + topic + "' cannot be read: " + e.getMessage(), e);
         }
@@ -104,56 +89,40 @@ public final class PolicyRecords {
             byId.remove(key);
             return;
         }
-        Optional<String> reason = Optional.empty();
-        if (codec.tryDecode(record.value()) instanceof Decoded.Value<PlacementPolicy> decoded) {
-            reason = take(decoded.value(), byId);
-        } else if (codec.tryDecode(record.value()) instanceof Decoded.Rejected<PlacementPolicy> rejected) {
-            reason = Optional.of(rejected.detail());
-        }
-        reason.ifPresent(why -> unreadable.put(
-                key, "record " + record.offset() + " with key '" + VisibleText.of(key) + "' has no effect: " + why));
+        Consumer<String> refuse = why -> unreadable.put(
+                key, "record " + record.offset() + " with key '" + VisibleText.of(key) + "' has no effect: " + why);
+        codec.tryDecode(record.value())
+                .ifDecodedOrElse(policy -> take(policy, byId, refuse), rejected -> refuse.accept(rejected.detail()));
     }
 
-    private static Optional<String> take(PlacementPolicy policy, SortedMap<String, PlacementPolicy> byId) {
+    private static void take(PlacementPolicy policy, SortedMap<String, PlacementPolicy> byId, Consumer<String> refuse) {
         if (policy.getDeleted()) {
             byId.remove(policy.getId());
-            return Optional.empty();
+            return;
         }
         try {
             var unused = PoliciesInForce.toPolicy(policy);
+            byId.put(policy.getId(), policy);
         } catch (IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            refuse.accept(String.valueOf(e.getMessage()));
         }
-        byId.put(policy.getId(), policy);
-        return Optional.empty();
     }
 
     /** Publishes a policy; returns when Kafka has it. */
     void publish(PlacementPolicy policy) {
         requireCompaction();
         Publication.send(
-                deployment,
-                configuration,
-                Topic.PLACEMENT_POLICIES,
-                RecordKeys.of(policy),
-                RecordCodec.of(PlacementPolicy.class),
-                List.of(policy));
+                deployment, Topic.PLACEMENT_POLICIES, RecordKeys.of(policy), PlacementPolicy.class, List.of(policy));
     }
 
     /** Kafka deletes the records of other topics after some days, and the policies would end without anybody's decision. */
     private void requireCompaction() {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try (Admin admin = Admin.create(deployment.kafka(configuration))) {
-            String cleanup = admin
-                    .describeConfigs(List.of(resource))
-                    .all()
-                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .values()
-                    .stream()
-                    .flatMap(settings -> settings.entries().stream())
-                    .filter(entry -> entry.name().equals(TopicConfig.CLEANUP_POLICY_CONFIG))
+        try (Admin admin = Admin.create(deployment.kafka())) {
+            var settings = admin.describeConfigs(List.of(resource)).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            String cleanup = Optional.ofNullable(settings.get(resource))
+                    .map(config -> config.get(TopicConfig.CLEANUP_POLICY_CONFIG))
                     .map(ConfigEntry::value)
-                    .findFirst()
                     .orElse("unknown");
             if (!cleanup.equals(TopicConfig.CLEANUP_POLICY_COMPACT)) {
                 throw new CommandFailure("topic '" + topic + "' has cleanup.policy=" + cleanup

@@ -1,44 +1,29 @@
 package io.foreshard.cli.policy;
 
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.cli.Deployment;
+import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.DurationText;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.schemas.PlacementPolicy;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "set",
-        mixinStandardHelpOptions = true,
         description = {
             "Puts a policy in force, or replaces the one of this name.",
             "Patterns: * is any text, ? one character, \\ takes the next character literally. Of the policies that match an item"
                     + " only the narrowest counts."
         })
-final class SetCommand implements Callable<Integer> {
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class SetCommand extends DeploymentCommand {
 
     @Parameters(paramLabel = "NAME")
     private String name = "";
@@ -85,29 +70,22 @@ final class SetCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        ForeshardConfiguration configuration = deployment.configuration();
+    protected int run() {
         PlacementPolicy policy = toRecord();
-        PolicyChecks.violation(policy, configuration).ifPresent(violation -> {
-            throw new ParameterException(spec.commandLine(), violation);
+        PolicyChecks.violation(policy, deployment.configuration()).ifPresent(violation -> {
+            throw wrongUse(violation);
         });
-        PolicyRecords records = new PolicyRecords(deployment, configuration);
+        PolicyRecords records = new PolicyRecords(deployment);
         records.publish(policy);
-        register(configuration);
-        PolicyRecords.Content now = records.read();
-        Optional<PlacementPolicy> published = Optional.ofNullable(now.byId().get(name));
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("in force: "
-                + PolicyText.line(published.orElseThrow(
-                        () -> new CommandFailure("policy '" + name + "' was removed again by somebody else"))));
-        out.flush();
-        return 0;
-    }
-
-    private void register(ForeshardConfiguration configuration) {
-        try (EtcdClient client = deployment.etcd(configuration)) {
+        try (EtcdClient client = deployment.etcd()) {
             new PolicyRegister(client).add(name);
         }
+        PlacementPolicy published = records.read().byId().get(name);
+        if (published == null) {
+            throw new CommandFailure("policy '" + name + "' was removed again by somebody else");
+        }
+        out().println("in force: " + PolicyText.line(published));
+        return 0;
     }
 
     private PlacementPolicy toRecord() {

@@ -1,10 +1,10 @@
 package io.foreshard.cli.policy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.foreshard.cli.Deployment;
-import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.AllowedHomes;
@@ -12,31 +12,20 @@ import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.PlacementPolicy;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "test",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows which policy counts for an item, what it allows in each region, and where the item lives now.",
             "For a customer without an item: the same for items that no policy with --items matches."
         })
-final class TestCommand implements Callable<Integer> {
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class TestCommand extends DeploymentCommand {
 
     @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String subject = "";
@@ -48,56 +37,47 @@ final class TestCommand implements Callable<Integer> {
     private record Allowed(Region region, boolean home, boolean copies) {}
 
     @Override
-    public Integer call() {
-        ForeshardConfiguration configuration = deployment.configuration();
+    protected int run() {
+        Topology topology = deployment.configuration().toTopology();
         boolean isItem = subject.contains(":");
-        ItemId item = isItem ? Deployment.item(subject) : new ItemId(subject, "-");
-        PolicyRecords.Content content = new PolicyRecords(deployment, configuration).read();
+        ItemId item = isItem ? ItemId.parse(subject) : new ItemId(subject, "-");
+        PolicyRecords.Content content = new PolicyRecords(deployment).read();
         if (!isItem) {
             content.byId().values().removeIf(policy -> !policy.getItemPattern().equals("*"));
         }
         Optional<OperatorPolicy> policy = content.toPolicySet().of(item);
-        Home home = locate(configuration, item);
-        Topology topology = configuration.toTopology();
-        boolean isAllowed = policy.map(one -> new AllowedHomes(topology).allows(one, home.partition()))
-                .orElse(true);
+        Home home = locate(item);
+        AllowedHomes homes = new AllowedHomes(topology);
+        Predicate<PartitionId> mayBeHome = partition -> policy.isEmpty() || homes.allows(policy.get(), partition);
+        boolean isAllowed = mayBeHome.test(home.partition());
         List<Allowed> regions = topology.regions().stream()
-                .map(region -> allowed(region, policy, topology))
+                .map(region -> new Allowed(
+                        region,
+                        topology.partitionsIn(region).stream().anyMatch(mayBeHome),
+                        policy.isEmpty() || policy.get().allowsRegion(region)))
                 .toList();
         Optional<PlacementPolicy> counts = policy.map(one -> content.byId().get(one.id()));
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.println(toJson(counts, home, isAllowed, regions).toPrettyString());
+            out().println(toJson(counts, home, isAllowed, regions).toPrettyString());
         } else {
-            print(out, counts, home, isAllowed, regions);
+            print(counts, home, isAllowed, regions);
         }
-        out.flush();
         return 0;
     }
 
-    private Home locate(ForeshardConfiguration configuration, ItemId item) {
-        try (EtcdClient client = deployment.etcd(configuration)) {
+    private Home locate(ItemId item) {
+        try (EtcdClient client = deployment.etcd()) {
             return new ShardMap(client).locate(item).home();
         }
     }
 
-    private static Allowed allowed(Region region, Optional<OperatorPolicy> policy, Topology topology) {
-        AllowedHomes homes = new AllowedHomes(topology);
-        boolean home = topology.partitionsIn(region).stream()
-                .anyMatch(partition ->
-                        policy.map(one -> homes.allows(one, partition)).orElse(true));
-        return new Allowed(
-                region, home, policy.map(one -> one.allowsRegion(region)).orElse(true));
-    }
-
-    private void print(
-            PrintWriter out, Optional<PlacementPolicy> policy, Home home, boolean isAllowed, List<Allowed> regions) {
-        out.println("policy  " + policy.map(PolicyText::line).orElse("none: everything is allowed"));
-        out.println("home    " + home.partition() + ", epoch " + home.epoch()
+    private void print(Optional<PlacementPolicy> policy, Home home, boolean isAllowed, List<Allowed> regions) {
+        out().println("policy  " + policy.map(PolicyText::line).orElse("none: everything is allowed"));
+        out().println("home    " + home.partition() + ", epoch " + home.epoch()
                 + (isAllowed ? "" : "; the policy forbids it, so new items are created elsewhere"));
-        out.printf("%-20s %-6s %s%n", "REGION", "HOME", "COPIES");
+        out().printf("%-20s %-6s %s%n", "REGION", "HOME", "COPIES");
         regions.forEach(one ->
-                out.printf("%-20s %-6s %s%n", one.region(), one.home() ? "yes" : "no", one.copies() ? "yes" : "no"));
+                out().printf("%-20s %-6s %s%n", one.region(), one.home() ? "yes" : "no", one.copies() ? "yes" : "no"));
     }
 
     private ObjectNode toJson(Optional<PlacementPolicy> policy, Home home, boolean isAllowed, List<Allowed> regions) {

@@ -2,7 +2,6 @@ package io.foreshard.cli.policy;
 
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.TopicReading;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
@@ -18,50 +17,38 @@ import io.foreshard.partitions.residency.Violation;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** What becomes of violations, by the migrations under way, by what operators have set, and by how the latest attempts have failed. Immutable. */
 final class ViolationStatus {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The executors try again at least every minute. */
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private final Relocations relocations;
-    private final Map<ItemId, MigrationRecord> underWay;
-    private final Map<ItemId, String> failures;
-
-    private ViolationStatus(
-            Relocations relocations, Map<ItemId, MigrationRecord> underWay, Map<ItemId, String> failures) {
-        this.relocations = relocations;
-        this.underWay = underWay;
-        this.failures = failures;
-    }
+    private final Map<ItemId, MigrationRecord> underWay = new HashMap<>();
+    private final Map<ItemId, String> failures = new HashMap<>();
 
     /** As things are now. */
-    static ViolationStatus read(
-            Deployment deployment, ForeshardConfiguration configuration, EtcdClient etcd, List<PartitionStore> stores) {
+    ViolationStatus(Deployment deployment, EtcdClient etcd, List<PartitionStore> stores) {
         Map<PartitionId, Space> spaces = new HashMap<>();
         stores.forEach(store -> spaces.put(store.id(), space(store)));
-        Relocations relocations = new Relocations(
-                configuration,
+        relocations = new Relocations(
+                deployment.configuration(),
                 new ControlKeys(etcd).read(),
                 partition -> spaces.getOrDefault(partition, new Space(false, 0)));
-        Map<ItemId, MigrationRecord> underWay = new HashMap<>();
         new MigrationRecords(etcd)
                 .listAll()
                 .forEach(stored -> underWay.put(stored.record().item(), stored.record()));
-        return new ViolationStatus(relocations, underWay, failures(deployment, configuration));
+        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+            var reader = events.decoding(MigrationEvent.class, this::take, unreadable -> {});
+            events.since(Instant.now().minus(RECENT), Long.MAX_VALUE, reader);
+        }
     }
 
     private static Space space(PartitionStore store) {
@@ -72,26 +59,8 @@ final class ViolationStatus {
         }
     }
 
-    private static Map<ItemId, String> failures(Deployment deployment, ForeshardConfiguration configuration) {
-        Map<String, Object> properties = deployment.kafkaConsumer(configuration);
-        Map<ItemId, String> failures = new HashMap<>();
-        try (SchemaDirectory schemas =
-                        new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), TIMEOUT);
-                var consumer =
-                        new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            RecordCodec<MigrationEvent> codec = RecordCodec.of(MigrationEvent.class, schemas);
-            new TopicReading(consumer, configuration.kafka().name(Topic.MIGRATION_EVENTS))
-                    .since(
-                            Instant.now().minus(RECENT),
-                            Long.MAX_VALUE,
-                            records -> records.forEach(record -> codec.tryDecode(record.value())
-                                    .ifDecodedOrElse(event -> take(event, failures), rejected -> {})));
-        }
-        return failures;
-    }
-
     /** Events of one item come in order. */
-    private static void take(MigrationEvent event, Map<ItemId, String> failures) {
+    private void take(MigrationEvent event) {
         ItemId item = new ItemId(event.getCustomerId(), event.getItemId());
         if (event.getState() == MigrationState.ABORTED || event.getState() == MigrationState.REFUSED) {
             failures.put(item, event.getCause() + " (" + event.getDetail() + ")");

@@ -2,7 +2,7 @@ package io.foreshard.cli.policy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.foreshard.cli.Deployment;
+import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.PoliciesInForce;
@@ -15,35 +15,23 @@ import io.foreshard.partitions.residency.ViolationScan;
 import io.foreshard.partitions.residency.ViolationScan.Count;
 import io.foreshard.partitions.residency.ViolationScan.Findings;
 import io.foreshard.runtime.VisibleText;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "violations",
-        mixinStandardHelpOptions = true,
         description = {
             "Looks through all stores for items that are where a policy forbids them, and shows what becomes of each.",
             "Exit status 0 if there are none, 3 if there are or a partition did not answer."
         })
-final class ViolationsCommand implements Callable<Integer> {
+final class ViolationsCommand extends DeploymentCommand {
 
     private static final int VIOLATED = 3;
     private static final int MAX_LISTED = 10_000;
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Only those of this policy")
     private String name = "";
@@ -52,9 +40,9 @@ final class ViolationsCommand implements Callable<Integer> {
     private boolean json;
 
     @Override
-    public Integer call() {
+    protected int run() {
         ForeshardConfiguration configuration = deployment.configuration();
-        PolicyRecords.Content content = new PolicyRecords(deployment, configuration).read();
+        PolicyRecords.Content content = new PolicyRecords(deployment).read();
         if (!name.isEmpty()) {
             var unused = content.require(name);
         }
@@ -65,14 +53,13 @@ final class ViolationsCommand implements Callable<Integer> {
                         .filter(policy -> name.isEmpty() || policy.id().equals(name)),
                 MAX_LISTED);
         List<PartitionStore> stores = new ArrayList<>();
-        try (EtcdClient etcd = deployment.etcd(configuration)) {
+        try (EtcdClient etcd = deployment.etcd()) {
             for (PartitionConfiguration partition : configuration.partitions().values()) {
-                stores.add(deployment.store(configuration, partition));
+                stores.add(deployment.store(partition));
             }
             Findings found = scan.run(stores, () -> true);
-            Function<Violation, String> status = found.violations().isEmpty()
-                    ? violation -> ""
-                    : ViolationStatus.read(deployment, configuration, etcd, stores)::of;
+            Function<Violation, String> status =
+                    found.violations().isEmpty() ? violation -> "" : new ViolationStatus(deployment, etcd, stores)::of;
             print(content, found, status);
             return found.isClean() ? 0 : VIOLATED;
         } finally {
@@ -81,28 +68,25 @@ final class ViolationsCommand implements Callable<Integer> {
     }
 
     private void print(PolicyRecords.Content content, Findings found, Function<Violation, String> status) {
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
             ArrayNode all = PolicyText.JSON.createArrayNode();
             found.violations().forEach(violation -> all.add(json(violation, status.apply(violation))));
-            out.println(all.toPrettyString());
+            out().println(all.toPrettyString());
         } else {
             found.violations()
-                    .forEach(violation -> out.println(VisibleText.of(violation.item()) + "\t" + violation.at() + "\t"
+                    .forEach(violation -> out().println(VisibleText.of(violation.item()) + "\t" + violation.at() + "\t"
                             + VisibleText.of(violation.policy().id()) + "\t" + status.apply(violation)));
             content.byId().values().stream()
                     .map(PoliciesInForce::toPolicy)
                     .filter(policy -> ViolationScan.restricts(policy)
                             && (name.isEmpty() || policy.id().equals(name)))
-                    .forEach(policy -> out.println(
-                            found.counts().getOrDefault(policy.id(), Count.NONE).of(policy.id())
-                                    + (found.unread().isEmpty() ? "" : ", as far as partitions have answered")));
+                    .forEach(policy -> out().println(found.counts()
+                                    .getOrDefault(policy.id(), Count.NONE)
+                                    .of(policy.id())
+                            + (found.unread().isEmpty() ? "" : ", as far as partitions have answered")));
         }
-        out.flush();
-        PrintWriter err = spec.commandLine().getErr();
-        found.unread().forEach(why -> err.println("not looked through: " + VisibleText.of(why)));
-        content.unreadable().forEach(err::println);
-        err.flush();
+        found.unread().forEach(why -> err().println("not looked through: " + VisibleText.of(why)));
+        content.unreadable().forEach(err()::println);
     }
 
     private static ObjectNode json(Violation violation, String status) {

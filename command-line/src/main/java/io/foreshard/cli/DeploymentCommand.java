@@ -1,0 +1,46 @@
+package io.foreshard.cli;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** What the commands that work on a deployment share: its options, {@code --help}, {@code --version} and the output. */
+@Command(mixinStandardHelpOptions = true)
+public abstract class DeploymentCommand implements Callable<Integer> {
+
+    @Mixin
+    protected Deployment deployment = new Deployment();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Returns the exit code; what it has printed is flushed afterwards. */
+    protected abstract int run() throws InterruptedException;
+
+    @Override
+    public final Integer call() throws InterruptedException {
+        try {
+            return run();
+        } finally {
+            out().flush();
+            err().flush();
+        }
+    }
+
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    protected final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    /** Ends the command with this message, its usage and code 2. */
+    protected final ParameterException wrongUse(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}
