@@ -117,10 +117,7 @@ public final class ConfigurationDocument {
         Values values = reader.read();
         List<Violation> violations = new ArrayList<>(reader.violations());
         new CrossChecks(values, violations).check();
-        if (!violations.isEmpty()) {
-            throw new ConfigurationException(source, violations);
-        }
-        warnOfRetired(reader.retired());
+        report(violations, reader.retired());
         return SettingRecords.read(ForeshardConfiguration.class, List.of(), values);
     }
 
@@ -136,16 +133,16 @@ public final class ConfigurationDocument {
                 .filter(violation ->
                         !violation.value().isEmpty() && !violation.path().endsWith("File"))
                 .toList();
-        if (!violations.isEmpty()) {
-            throw new ConfigurationException(source, violations);
-        }
-        warnOfRetired(reader.retired());
+        report(violations, reader.retired());
         return SettingRecords.read(PolicyConfiguration.class, List.of(), values);
     }
 
-    private void warnOfRetired(List<String> options) {
-        if (!options.isEmpty()) {
-            LOG.warn("Options in {} or the environment have no effect and can be removed: {}", source, options);
+    private void report(List<Violation> violations, List<String> retired) {
+        if (!violations.isEmpty()) {
+            throw new ConfigurationException(source, violations);
+        }
+        if (!retired.isEmpty()) {
+            LOG.warn("Options in {} or the environment have no effect and can be removed: {}", source, retired);
         }
     }
 

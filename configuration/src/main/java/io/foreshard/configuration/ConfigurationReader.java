@@ -54,7 +54,7 @@ final class ConfigurationReader {
     }
 
     Values read() {
-        new UnknownKeys(root, violations).check();
+        UnknownKeys.checkFile(root, violations);
         List<String> variables = new ArrayList<>();
         for (Option option : ForeshardConfiguration.OPTIONS) {
             for (List<String> path : expand(option.segments())) {
@@ -63,18 +63,15 @@ final class ConfigurationReader {
             }
         }
         for (Option option : RetiredOptions.ALL) {
-            variables.add(option.environmentVariable());
-            readRetired(option);
+            String variable = Option.environmentVariable(option.segments());
+            variables.add(variable);
+            if (environment.containsKey(variable) || written(option.segments()) != null) {
+                retired.add(option.path());
+                read(option.withoutRange(), option.segments());
+            }
         }
         UnknownKeys.checkEnvironment(environment, variables, violations);
         return new Values(values);
-    }
-
-    private void readRetired(Option option) {
-        if (environment.containsKey(option.environmentVariable()) || written(option.segments()) != null) {
-            retired.add(option.path());
-            read(option.withoutRange(), option.segments());
-        }
     }
 
     private void read(Option option, List<String> path) {

@@ -55,9 +55,7 @@ final class CrossChecks {
         if (values.find("regions").filter(List.of()::equals).isPresent()) {
             add("regions", "[]", "at least one region", "Name the regions of your deployment.");
         }
-        for (String section : List.of("caches", "sidecars", "timeZones")) {
-            values.names(section).forEach(name -> checkRegion(section + "." + name, name));
-        }
+        List.of("caches", "sidecars", "timeZones").forEach(this::checkOverrides);
         checkPairs("roundTrips");
         checkPairs("costs", "perGiB");
         regions("controlPlane", "regions").forEach(region -> checkRegion("controlPlane.regions", region.name()));
@@ -117,8 +115,7 @@ final class CrossChecks {
     private void checkRoundTrips() {
         for (String from : regions) {
             for (String to : regions) {
-                if (from.compareTo(to) < 0
-                        && roundTrip(from, to).or(() -> roundTrip(to, from)).isEmpty()) {
+                if (from.compareTo(to) < 0 && !isGiven("roundTrips", from, to) && !isGiven("roundTrips", to, from)) {
                     add(
                             "roundTrips." + from + "." + to,
                             "",
@@ -127,10 +124,6 @@ final class CrossChecks {
                 }
             }
         }
-    }
-
-    private Optional<Duration> roundTrip(String from, String to) {
-        return values.find("roundTrips", from, to);
     }
 
     private void checkPartitions() {
@@ -142,13 +135,18 @@ final class CrossChecks {
                     "Name a data store: partitions.NAME.region, kind, host, port.");
         }
         for (String name : values.names("partitions")) {
-            if (!isValid(() -> new PartitionId(name))) {
+            try {
+                var unused = new PartitionId(name);
+            } catch (IllegalArgumentException e) {
                 add("partitions." + name, name, "lower-case letters, digits and dashes, at most 63", "Rename it.");
             }
             values.<Region>find("partitions", name, "region")
                     .ifPresent(region -> checkRegion("partitions." + name + ".region", region.name()));
             checkHost("partitions", name);
-            checkDatabase(name);
+            if (isKind("partitions", name, PartitionConfiguration.Kind.REDIS)) {
+                List<String> database = List.of("partitions", name, "database");
+                checkForm(database, "\\d{1,5}", "a Redis database number", "Give a number, e.g. 0.");
+            }
         }
     }
 
@@ -156,15 +154,9 @@ final class CrossChecks {
         return values.find(section, name, "kind").filter(kind::equals).isPresent();
     }
 
-    private void checkDatabase(String name) {
-        boolean redis = isKind("partitions", name, PartitionConfiguration.Kind.REDIS);
-        Optional<String> database = values.find("partitions", name, "database");
-        if (redis && database.filter(text -> !text.matches("\\d{1,5}")).isPresent()) {
-            add(
-                    "partitions." + name + ".database",
-                    database.get(),
-                    "a Redis database number",
-                    "Give a number, e.g. 0.");
+    private void checkForm(List<String> path, String regex, String expected, String remedy) {
+        if (values.byPath().get(path) instanceof String text && !text.matches(regex)) {
+            add(String.join(".", path), text, expected, remedy);
         }
     }
 
@@ -205,10 +197,8 @@ final class CrossChecks {
                 .flatMap(KafkaProperties::checkRegistry)
                 .ifPresent(violations::add);
         checkKafkaLogin(!Collections.disjoint(properties, KafkaProperties.LOGIN));
-        Optional<String> prefix = values.find("kafka", "topicPrefix");
-        if (prefix.filter(text -> !text.matches("[A-Za-z0-9._-]{0,100}")).isPresent()) {
-            add("kafka.topicPrefix", prefix.get(), "letters, digits, dots, dashes and underscores", "Change it.");
-        }
+        String expected = "letters, digits, dots, dashes and underscores";
+        checkForm(List.of("kafka", "topicPrefix"), "[A-Za-z0-9._-]{0,100}", expected, "Change it.");
     }
 
     private void checkKafkaLogin(boolean byProperties) {
@@ -309,24 +299,13 @@ final class CrossChecks {
     }
 
     private void checkPrefix() {
-        Optional<String> prefix = values.find("etcd", "prefix");
-        if (prefix.filter(text -> !text.matches("(/[A-Za-z0-9._-]+)+")).isPresent()) {
-            add("etcd.prefix", prefix.get(), "a path such as /foreshard, without a slash at its end", "Change it.");
-        }
+        String expected = "a path such as /foreshard, without a slash at its end";
+        checkForm(List.of("etcd", "prefix"), "(/[A-Za-z0-9._-]+)+", expected, "Change it.");
         Set<String> seen = new HashSet<>();
         regions("regions").stream()
                 .map(Region::name)
                 .filter(name -> !seen.add(name))
                 .forEach(name -> add("regions", name, "each region once", "Remove the repetition."));
-    }
-
-    private static boolean isValid(Runnable construction) {
-        try {
-            construction.run();
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
     }
 
     private void add(String path, String value, String expected, String remedy) {

@@ -1,7 +1,6 @@
 package io.foreshard.configuration;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,7 +9,8 @@ import java.util.regex.Pattern;
 public final class DurationText {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,15})\\s*(ms|s|m|h|d)");
-    private static final Map<String, Long> UNIT_MILLIS = units();
+    private static final Map<String, Long> UNIT_MILLIS =
+            Map.of("d", 86_400_000L, "h", 3_600_000L, "m", 60_000L, "s", 1_000L, "ms", 1L);
 
     private DurationText() {}
 
@@ -27,21 +27,10 @@ public final class DurationText {
     /** The shortest text that {@link #parse} reads back; fractions of a millisecond are cut. */
     public static String format(Duration duration) {
         long millis = duration.toMillis();
-        for (Map.Entry<String, Long> unit : UNIT_MILLIS.entrySet()) {
-            if (millis != 0 && millis % unit.getValue() == 0) {
-                return millis / unit.getValue() + unit.getKey();
-            }
-        }
-        return "0s";
-    }
-
-    private static Map<String, Long> units() {
-        Map<String, Long> units = new LinkedHashMap<>();
-        units.put("d", 86_400_000L);
-        units.put("h", 3_600_000L);
-        units.put("m", 60_000L);
-        units.put("s", 1_000L);
-        units.put("ms", 1L);
-        return units;
+        return UNIT_MILLIS.entrySet().stream()
+                .filter(unit -> millis != 0 && millis % unit.getValue() == 0)
+                .max(Map.Entry.comparingByValue())
+                .map(unit -> millis / unit.getValue() + unit.getKey())
+                .orElse("0s");
     }
 }

@@ -35,21 +35,10 @@ record Option(
         return new Option(segments, type, defaultText, false, range, description);
     }
 
-    /** The environment variable that overrides it, names in place of {@code *} still to be put in. */
-    String environmentVariable() {
-        return environmentVariable(segments());
-    }
-
+    /** The environment variable that overrides the option at this path. */
     static String environmentVariable(List<String> segments) {
-        StringBuilder name = new StringBuilder("FORESHARD");
-        for (String segment : segments) {
-            name.append('_')
-                    .append(segment.replaceAll("([a-z0-9])([A-Z])", "$1_$2")
-                            .replace('-', '_')
-                            .replace('.', '_')
-                            .toUpperCase(Locale.ROOT));
-        }
-        return name.toString();
+        String words = String.join("_", segments).replaceAll("([a-z0-9])([A-Z])", "$1_$2");
+        return "FORESHARD_" + words.replace('-', '_').replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
     /** The limits in words, empty if there are none. */

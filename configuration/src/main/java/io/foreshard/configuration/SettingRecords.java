@@ -1,7 +1,6 @@
 package io.foreshard.configuration;
 
 import io.foreshard.core.Setting;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -104,12 +103,10 @@ public final class SettingRecords {
                 Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         try {
             return type.getDeclaredConstructor(types).newInstance(arguments);
-        } catch (InvocationTargetException e) {
+        } catch (ReflectiveOperationException e) {
             if (e.getCause() instanceof IllegalArgumentException refusal) {
                 throw refusal;
             }
-            throw new IllegalStateException(type + " cannot be made of " + Arrays.toString(arguments), e);
-        } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(type + " cannot be made of " + Arrays.toString(arguments), e);
         }
     }

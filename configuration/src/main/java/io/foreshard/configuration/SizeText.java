@@ -1,5 +1,6 @@
 package io.foreshard.configuration;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -7,7 +8,7 @@ import java.util.regex.Pattern;
 final class SizeText {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,15})\\s*(B|KiB|MiB|GiB|TiB)?");
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
     private SizeText() {}
 
@@ -18,21 +19,7 @@ final class SizeText {
             throw new IllegalArgumentException("'" + text + "' is not a size");
         }
         String unit = matcher.group(2);
-        long factor = 1;
-        for (int i = 0; unit != null && !UNITS[i].equals(unit); i++) {
-            factor *= 1024;
-        }
+        long factor = unit == null ? 1 : 1L << (10 * UNITS.indexOf(unit));
         return Math.multiplyExact(Long.parseLong(matcher.group(1)), factor);
-    }
-
-    /** The shortest text that {@link #parse} reads back. */
-    static String format(long bytes) {
-        long rest = bytes;
-        int unit = 0;
-        while (rest != 0 && rest % 1024 == 0 && unit < UNITS.length - 1) {
-            rest /= 1024;
-            unit++;
-        }
-        return rest + UNITS[unit];
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.configuration;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,51 +27,39 @@ final class UnknownKeys {
                     ForeshardConfiguration.OPTIONS.stream(), RetiredOptions.ALL.stream())
             .toList();
 
-    private final Map<String, Object> root;
-    private final List<Violation> violations;
-    private final Level known = new Level();
+    private UnknownKeys() {}
 
-    UnknownKeys(Map<String, Object> root, List<Violation> violations) {
-        this.root = root;
-        this.violations = violations;
+    /** Reports the keys of a file that belong to no option. */
+    static void checkFile(Map<String, Object> root, List<Violation> violations) {
+        Level known = new Level();
         for (Option option : ALL) {
             Level level = known;
             for (String segment : option.segments()) {
                 level = level.children.computeIfAbsent(segment, name -> new Level());
             }
         }
+        check(root, known, "", violations);
     }
 
-    void check() {
-        check(root, known, "");
-    }
-
-    private void check(@Nullable Object written, Level level, String path) {
+    private static void check(@Nullable Object written, Level level, String path, List<Violation> violations) {
         if (level.children.isEmpty() || written == null) {
             return;
         }
         if (!(written instanceof Map<?, ?> section)) {
-            violations.add(new Violation(path, written.toString(), "a section with keys", guess(level)));
+            String remedy = "Its keys: " + String.join(", ", level.children.keySet()) + ".";
+            violations.add(new Violation(path, written.toString(), "a section with keys", remedy));
             return;
         }
         section.forEach((key, value) -> {
             String name = String.valueOf(key);
             String child = path.isEmpty() ? name : path + "." + name;
-            Level next = level.child(name);
+            Level next = level.children.getOrDefault(name, level.children.get("*"));
             if (next == null) {
-                unknown(child, name, level.children.keySet());
+                violations.add(new Violation(child, name, "a known key", didYouMean(name, level.children.keySet())));
             } else {
-                check(value, next, child);
+                check(value, next, child, violations);
             }
         });
-    }
-
-    private void unknown(String path, String name, Set<String> candidates) {
-        violations.add(new Violation(path, name, "a known key", didYouMean(name, candidates)));
-    }
-
-    private static String guess(Level level) {
-        return "Its keys: " + String.join(", ", level.children.keySet()) + ".";
     }
 
     /** Reports variables that look like an override of ours but override nothing. */
@@ -106,16 +94,13 @@ final class UnknownKeys {
         if (nearest.isPresent()) {
             return "Did you mean '" + nearest.get() + "'?";
         }
-        List<String> sorted = new ArrayList<>(new TreeSet<>(candidates));
+        Set<String> sorted = new TreeSet<>(candidates);
         return sorted.size() > 40 ? "See docs/configuration.md." : "Known are: " + String.join(", ", sorted) + ".";
     }
 
     /** Levenshtein's distance. */
     static int distance(String left, String right) {
-        int[] row = new int[right.length() + 1];
-        for (int j = 0; j <= right.length(); j++) {
-            row[j] = j;
-        }
+        int[] row = IntStream.rangeClosed(0, right.length()).toArray();
         for (int i = 1; i <= left.length(); i++) {
             int diagonal = row[0];
             row[0] = i;
@@ -130,10 +115,5 @@ final class UnknownKeys {
 
     private static final class Level {
         private final Map<String, Level> children = new HashMap<>();
-
-        private @Nullable Level child(String name) {
-            Level exact = children.get(name);
-            return exact != null && !name.equals("*") ? exact : children.get("*");
-        }
     }
 }

@@ -34,7 +34,7 @@ class ConfigurationReferenceTest {
                 .toList();
         all.forEach(option -> {
             paths.add(option.path());
-            variables.add(option.environmentVariable());
+            variables.add(Option.environmentVariable(option.segments()));
         });
         assertEquals(all.size(), paths.size());
         assertEquals(all.size(), variables.size());

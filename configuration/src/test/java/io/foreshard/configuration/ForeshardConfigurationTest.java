@@ -340,7 +340,8 @@ class ForeshardConfigurationTest {
         assertEquals("90m", DurationText.format(Duration.ofMinutes(90)));
         assertEquals("0s", DurationText.format(Duration.ZERO));
         assertEquals(64L << 20, SizeText.parse("64MiB"));
-        assertEquals("1536MiB", SizeText.format(1536L << 20));
+        assertEquals(1536L << 30, SizeText.parse("1536GiB"));
+        assertEquals(512, SizeText.parse("512"));
         assertThrows(IllegalArgumentException.class, () -> DurationText.parse("5"));
         assertThrows(IllegalArgumentException.class, () -> SizeText.parse("5MB"));
     }
