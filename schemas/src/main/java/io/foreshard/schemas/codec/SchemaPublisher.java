@@ -53,11 +53,9 @@ public final class SchemaPublisher {
         String brokers = String.valueOf(clientProperties.get(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG));
         try {
             TopicChecks.requireExisting(clientProperties, List.of(topic), timeout);
-        } catch (KafkaException e) {
-            throw unavailable(brokers, topic, timeout, e);
-        }
-        try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
-            announce(producer, brokers, topic, schemas, timeout);
+            try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+                announce(producer, brokers, topic, schemas, timeout);
+            }
         } catch (KafkaException e) {
             throw unavailable(brokers, topic, timeout, e);
         }
