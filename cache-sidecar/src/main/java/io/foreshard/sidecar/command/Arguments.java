@@ -19,11 +19,11 @@ final class Arguments {
     private static final int MAX_DIGITS = 20;
 
     private final byte[][] all;
-    private final long nowMillis;
+    private final Session session;
 
-    Arguments(byte[][] all, long nowMillis) {
+    Arguments(byte[][] all, Session session) {
         this.all = all;
-        this.nowMillis = nowMillis;
+        this.session = session;
     }
 
     /** The command's name included. */
@@ -31,9 +31,14 @@ final class Arguments {
         return all.length;
     }
 
-    /** Clock time at which the command arrived. */
-    long nowMillis() {
-        return nowMillis;
+    /** Of the connection that sent them. */
+    Session session() {
+        return session;
+    }
+
+    /** The command's name, in lower case. */
+    String command() {
+        return word(0);
     }
 
     String text(int index) {
@@ -71,26 +76,27 @@ final class Arguments {
     }
 
     long integer(int index) throws CommandException {
-        String text = new String(all[index], java.nio.charset.StandardCharsets.ISO_8859_1);
-        if (!isCanonical(text)) {
-            throw new CommandException(NOT_AN_INTEGER);
-        }
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new CommandException(NOT_AN_INTEGER);
-        }
+        return integer(index, NOT_AN_INTEGER);
     }
 
     /** No plus, no white space, no leading zero, no minus zero: only what a number would be printed as. */
-    private static boolean isCanonical(String text) {
-        if (text.equals("0")) {
-            return true;
+    long integer(int index, String error) throws CommandException {
+        String text = all[index].length > MAX_DIGITS ? "" : text(index);
+        try {
+            long value = Long.parseLong(text);
+            if (!Long.toString(value).equals(text)) {
+                throw new CommandException(error);
+            }
+            return value;
+        } catch (NumberFormatException e) {
+            throw new CommandException(error);
         }
-        int start = text.startsWith("-") ? 1 : 0;
-        return text.length() > start
-                && text.length() <= MAX_DIGITS
-                && text.charAt(start) >= '1'
-                && text.chars().skip(start).allMatch(c -> c >= '0' && c <= '9');
+    }
+
+    CommandException unknownSubcommand() {
+        String word = text(1);
+        String cut = word.length() > 128 ? word.substring(0, 128) : word;
+        String name = command().toUpperCase(Locale.ROOT);
+        return new CommandException("ERR unknown subcommand '" + cut + "'. Try " + name + " HELP.");
     }
 }

@@ -30,7 +30,7 @@ record Command(
     /** Makes a plan of the arguments. */
     @FunctionalInterface
     interface Planner {
-        Plan plan(Arguments arguments, Session session) throws CommandException;
+        Plan plan(Arguments arguments) throws CommandException;
     }
 
     boolean accepts(int arguments) {

@@ -4,43 +4,34 @@ import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Answers COMMAND and its subcommands. Thread-safe once the table is complete. */
+/** Answers COMMAND and its subcommands. */
 final class CommandDocs {
 
     private static final Reply NONE = new Reply.Array(List.of());
 
-    private final Map<String, Command> commands;
+    private CommandDocs() {}
 
-    /** @param commands by name; may still grow until the first call */
-    CommandDocs(Map<String, Command> commands) {
-        this.commands = commands;
-    }
-
-    Reply describe(Arguments arguments) throws CommandException {
+    static Reply describe(Arguments arguments, Map<String, Command> commands) throws CommandException {
         if (arguments.count() == 1) {
-            return new Reply.Array(
-                    commands.values().stream().map(CommandDocs::entry).toList());
+            return Replies.array(commands.values(), CommandDocs::entry);
         }
         List<String> requested = arguments.wordsFrom(2);
         List<String> named = requested.isEmpty() ? List.copyOf(commands.keySet()) : requested;
         return switch (arguments.word(1)) {
             case "count" -> new Reply.Amount(commands.size());
-            case "list" ->
-                new Reply.Array(
-                        commands.keySet().stream().<Reply>map(Reply.Bulk::of).toList());
-            case "info" -> new Reply.Array(named.stream().map(this::entryOrNull).toList());
-            case "docs" -> docs(named);
-            default -> throw ConnectionCommands.unknownSubcommand(arguments, "COMMAND");
+            case "list" -> Replies.array(commands.keySet(), Reply.Bulk::of);
+            case "info" -> Replies.array(named, name -> entry(commands.get(name)));
+            case "docs" -> docs(named, commands);
+            default -> throw arguments.unknownSubcommand();
         };
     }
 
-    private Reply entryOrNull(String name) {
-        Command command = commands.get(name);
-        return command == null ? Reply.NULL : entry(command);
-    }
-
-    private static Reply entry(Command command) {
+    private static Reply entry(@Nullable Command command) {
+        if (command == null) {
+            return Reply.NULL;
+        }
         return new Reply.Array(List.of(
                 Reply.Bulk.of(command.name()),
                 new Reply.Amount(command.arity()),
@@ -54,7 +45,7 @@ final class CommandDocs {
                 NONE));
     }
 
-    private Reply docs(List<String> requested) {
+    private static Reply docs(List<String> requested, Map<String, Command> commands) {
         List<Reply> pairs = new ArrayList<>();
         for (String name : requested) {
             Command command = commands.get(name);

@@ -11,6 +11,10 @@ final class CommandException extends Exception {
         super(error, null, false, false);
     }
 
+    static CommandException wrongArity(String command) {
+        return new CommandException("ERR wrong number of arguments for '" + command + "' command");
+    }
+
     Reply reply() {
         return new Reply.Failure(String.valueOf(getMessage()));
     }

@@ -67,7 +67,7 @@ public final class Commands {
             return new Plan.Answer(refusal);
         }
         try {
-            return checked(command.planner().plan(new Arguments(request, nowMillis), session));
+            return checked(command.planner().plan(new Arguments(request, session)));
         } catch (CommandException e) {
             return new Plan.Answer(e.reply());
         }
@@ -86,14 +86,14 @@ public final class Commands {
 
     private static @Nullable Reply refusal(Command command, byte[][] request, Session session) {
         if (!command.accepts(request.length)) {
-            return new Reply.Failure("ERR wrong number of arguments for '" + command.name() + "' command");
+            return CommandException.wrongArity(command.name()).reply();
+        }
+        if (session.mayTouchEverything()) {
+            return null;
         }
         Optional<User> user = session.user();
         if (user.isEmpty()) {
             return command.isOpenToAll() ? null : NO_AUTH;
-        }
-        if (session.mayTouchEverything()) {
-            return null;
         }
         if (!command.isAllowed(user.get(), request)) {
             return NO_PERMISSION;

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.sidecar.resp.Reply;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Commands about the connection itself. */
@@ -11,31 +12,29 @@ final class ConnectionCommands {
 
     private ConnectionCommands() {}
 
-    static Plan ping(Arguments arguments, Session session) throws CommandException {
+    static Reply ping(Arguments arguments, Session session) throws CommandException {
         if (arguments.count() > 2) {
-            throw new CommandException("ERR wrong number of arguments for 'ping' command");
+            throw CommandException.wrongArity("ping");
         }
-        return answer(arguments.count() == 1 ? new Reply.Simple("PONG") : new Reply.Bulk(arguments.bytes(1)));
+        return arguments.count() == 1 ? new Reply.Simple("PONG") : new Reply.Bulk(arguments.bytes(1));
     }
 
-    static Plan select(Arguments arguments, Session session) throws CommandException {
+    static Reply select(Arguments arguments, Session session) throws CommandException {
         long database = arguments.integer(1);
-        return answer(database == 0 ? Reply.OK : new Reply.Failure("ERR DB index is out of range"));
+        return database == 0 ? Reply.OK : new Reply.Failure("ERR DB index is out of range");
     }
 
-    static Plan auth(Arguments arguments, Session session) throws CommandException {
+    static Reply auth(Arguments arguments, Session session) throws CommandException {
         if (arguments.count() > 3) {
             throw new CommandException(Arguments.SYNTAX);
         }
-        return answer(
-                arguments.count() == 2
-                        ? session.authenticateDefault(arguments.bytes(1).array())
-                        : session.authenticate(
-                                arguments.text(1), arguments.bytes(2).array()));
+        return arguments.count() == 2
+                ? session.authenticateDefault(arguments.bytes(1).array())
+                : session.authenticate(arguments.text(1), arguments.bytes(2).array());
     }
 
     /** HELLO [version [AUTH user password] [SETNAME name]]: all of it, or nothing. */
-    static Plan hello(Arguments arguments, Session session) throws CommandException {
+    static Reply hello(Arguments arguments, Session session) throws CommandException {
         int protocol = arguments.count() > 1 ? protocol(arguments) : session.protocol();
         int auth = 0;
         String name = session.name();
@@ -56,7 +55,7 @@ final class ConnectionCommands {
                 : session.authenticate(
                         arguments.text(auth + 1), arguments.bytes(auth + 2).array());
         if (login instanceof Reply.Failure) {
-            return answer(login);
+            return login;
         }
         if (session.user().isEmpty()) {
             throw new CommandException("NOAUTH HELLO must be called with the client already authenticated, otherwise"
@@ -64,60 +63,54 @@ final class ConnectionCommands {
                     + " the RESP protocol version at the same time");
         }
         session.name(name);
-        return answer(session.greet(protocol, VERSION));
+        return session.greet(protocol, VERSION);
     }
 
     private static int protocol(Arguments arguments) throws CommandException {
-        long wanted;
-        try {
-            wanted = arguments.integer(1);
-        } catch (CommandException e) {
-            throw new CommandException("ERR Protocol version is not an integer or out of range");
-        }
+        long wanted = arguments.integer(1, "ERR Protocol version is not an integer or out of range");
         if (wanted != 2 && wanted != 3) {
             throw new CommandException("NOPROTO unsupported protocol version");
         }
         return (int) wanted;
     }
 
-    static Plan client(Arguments arguments, Session session) throws CommandException {
+    static Reply client(Arguments arguments, Session session) throws CommandException {
         String word = arguments.word(1);
         int expected = switch (word) {
             case "id", "getname", "info", "list" -> 2;
             case "setname", "no-evict", "no-touch" -> 3;
             case "setinfo" -> 4;
-            default -> throw unknownSubcommand(arguments, "CLIENT");
+            default -> throw arguments.unknownSubcommand();
         };
         if (arguments.count() != expected) {
-            throw new CommandException("ERR wrong number of arguments for 'client|" + word + "' command");
+            throw CommandException.wrongArity("client|" + word);
         }
-        return answer(
-                switch (word) {
-                    case "id" -> new Reply.Amount(session.id());
-                    case "getname" -> session.name().isEmpty() ? Reply.NULL : Reply.Bulk.of(session.name());
-                    case "setname" -> session.name(Session.checkedName(arguments.text(2)));
-                    case "info", "list" -> new Reply.Verbatim(session.describe() + "\n");
-                    default -> Reply.OK;
-                });
+        return switch (word) {
+            case "id" -> new Reply.Amount(session.id());
+            case "getname" -> session.name().isEmpty() ? Reply.NULL : Reply.Bulk.of(session.name());
+            case "setname" -> session.name(Session.checkedName(arguments.text(2)));
+            case "info", "list" -> new Reply.Verbatim(session.describe() + "\n");
+            default -> Reply.OK;
+        };
     }
 
     /** Users are made in the configuration; WHOAMI is what a connection may ask. */
-    static Plan acl(Arguments arguments, Session session) throws CommandException {
+    static Reply acl(Arguments arguments, Session session) throws CommandException {
         if (!arguments.word(1).equals("whoami")) {
-            throw unknownSubcommand(arguments, "ACL");
+            throw arguments.unknownSubcommand();
         }
-        return answer(Reply.Bulk.of(session.user().map(User::name).orElse("")));
+        return Reply.Bulk.of(session.user().map(User::name).orElse(""));
     }
 
     /** What redis-benchmark and some clients ask; nothing can be set. */
-    static Plan config(Arguments arguments, Session session) throws CommandException {
+    static Reply config(Arguments arguments, Session session) throws CommandException {
         if (!arguments.word(1).equals("get")) {
-            throw unknownSubcommand(arguments, "CONFIG");
+            throw arguments.unknownSubcommand();
         }
         if (arguments.count() < 3) {
-            throw new CommandException("ERR wrong number of arguments for 'config|get' command");
+            throw CommandException.wrongArity("config|get");
         }
-        List<Reply> pairs = new java.util.ArrayList<>();
+        List<Reply> pairs = new ArrayList<>();
         for (int i = 2; i < arguments.count(); i++) {
             String name = arguments.word(i);
             if (name.equals("save") || name.equals("appendonly")) {
@@ -125,16 +118,6 @@ final class ConnectionCommands {
                 pairs.add(Reply.Bulk.of(name.equals("save") ? "" : "no"));
             }
         }
-        return answer(new Reply.Pairs(pairs));
-    }
-
-    static CommandException unknownSubcommand(Arguments arguments, String command) {
-        String word = arguments.text(1);
-        String cut = word.length() > 128 ? word.substring(0, 128) : word;
-        return new CommandException("ERR unknown subcommand '" + cut + "'. Try " + command + " HELP.");
-    }
-
-    private static Plan answer(Reply reply) {
-        return new Plan.Answer(reply);
+        return new Reply.Pairs(pairs);
     }
 }

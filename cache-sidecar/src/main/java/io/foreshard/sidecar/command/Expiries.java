@@ -14,32 +14,35 @@ final class Expiries {
 
     /** How a time is given. */
     enum Unit {
-        EX(true, true),
-        PX(false, true),
-        EXAT(true, false),
-        PXAT(false, false);
-
-        private final boolean seconds;
-        private final boolean relative;
-
-        Unit(boolean seconds, boolean relative) {
-            this.seconds = seconds;
-            this.relative = relative;
-        }
+        EX,
+        PX,
+        EXAT,
+        PXAT
     }
 
     /** For SET, SETEX, GETEX: nothing below one is a time. */
-    static Expiry positive(Arguments arguments, int index, Unit unit, String command) throws CommandException {
-        long value = arguments.integer(index);
-        if (value <= 0) {
-            throw invalid(command);
+    static Expiry positive(Arguments arguments, int index, Unit unit) throws CommandException {
+        if (arguments.integer(index) <= 0) {
+            throw invalid(arguments);
         }
-        return expiry(value, unit, command);
+        return any(arguments, index, unit);
     }
 
     /** For EXPIRE: a time in the past deletes. */
-    static Expiry any(Arguments arguments, int index, Unit unit, String command) throws CommandException {
-        return expiry(arguments.integer(index), unit, command);
+    static Expiry any(Arguments arguments, int index, Unit unit) throws CommandException {
+        long millis;
+        try {
+            millis = Math.multiplyExact(arguments.integer(index), unit == Unit.EX || unit == Unit.EXAT ? 1000 : 1);
+        } catch (ArithmeticException e) {
+            throw invalid(arguments);
+        }
+        if (unit == Unit.EXAT || unit == Unit.PXAT) {
+            return new Expiry.At(millis);
+        }
+        if (millis > Expiry.After.MAX_MILLIS) {
+            throw invalid(arguments);
+        }
+        return millis > 0 ? new Expiry.After(millis) : new Expiry.At(0);
     }
 
     /** The options after EXPIRE's time: NX, XX, GT, LT. */
@@ -69,26 +72,7 @@ final class Expiries {
         return options.contains("xx") ? ExpiryCondition.IF_SET : ExpiryCondition.ALWAYS;
     }
 
-    private static Expiry expiry(long value, Unit unit, String command) throws CommandException {
-        long millis = unit.seconds ? millis(value, command) : value;
-        if (!unit.relative) {
-            return new Expiry.At(millis);
-        }
-        if (millis > Expiry.After.MAX_MILLIS) {
-            throw invalid(command);
-        }
-        return millis > 0 ? new Expiry.After(millis) : new Expiry.At(0);
-    }
-
-    private static long millis(long seconds, String command) throws CommandException {
-        try {
-            return Math.multiplyExact(seconds, 1000L);
-        } catch (ArithmeticException e) {
-            throw invalid(command);
-        }
-    }
-
-    private static CommandException invalid(String command) {
-        return new CommandException("ERR invalid expire time in '" + command + "' command");
+    private static CommandException invalid(Arguments arguments) {
+        return new CommandException("ERR invalid expire time in '" + arguments.command() + "' command");
     }
 }

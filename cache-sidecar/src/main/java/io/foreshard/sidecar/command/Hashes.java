@@ -3,17 +3,12 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
-import io.foreshard.sidecar.items.ItemCopy;
-import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.resp.Reply;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 
 /** Commands about hashes. A hash is one item: it is cached, written and moved as a whole, its fields in the order of their bytes. */
 final class Hashes {
@@ -22,118 +17,79 @@ final class Hashes {
 
     private Hashes() {}
 
-    /** The reply of the fields held, none if there is no item. */
-    private static Plan read(Arguments arguments, Function<Map<Bytes, Bytes>, Reply> answer) {
-        return Reads.one(arguments, (copy, now) -> {
-            Map<Bytes, Bytes> fields = fields(copy, now);
-            return fields == null ? Replies.WRONG_TYPE : answer.apply(fields);
+    /** A command that answers from the fields held, none if there is no item. */
+    static Command.Planner reading(BiFunction<Arguments, Map<Bytes, Bytes>, Reply> answer) {
+        return arguments -> Reads.one(arguments, (copy, now) -> {
+            ItemValue value = copy.valueAt(now);
+            if (value instanceof ItemValue.HashValue hash) {
+                return answer.apply(arguments, hash.fields());
+            }
+            return value == null ? answer.apply(arguments, Map.of()) : Replies.WRONG_TYPE;
         });
     }
 
-    /** Null if it is no hash. */
-    private static @Nullable Map<Bytes, Bytes> fields(ItemCopy copy, long nowMillis) {
-        ItemValue value = copy.valueAt(nowMillis);
-        if (value == null) {
-            return Map.of();
-        }
-        return value instanceof ItemValue.HashValue hash ? hash.fields() : null;
+    static Reply hget(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return Replies.bulkOrNull(fields.get(arguments.bytes(2)));
     }
 
-    static Plan hget(Arguments arguments) {
-        Bytes name = arguments.bytes(2);
-        return read(arguments, fields -> Replies.bulkOrNull(fields.get(name)));
+    static Reply hmget(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return Replies.array(arguments.allFrom(2), name -> Replies.bulkOrNull(fields.get(name)));
     }
 
-    static Plan hmget(Arguments arguments) {
-        List<Bytes> names = arguments.allFrom(2);
-        return read(
-                arguments,
-                fields -> new Reply.Array(names.stream()
-                        .map(name -> Replies.bulkOrNull(fields.get(name)))
-                        .toList()));
+    static Reply hgetall(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return Replies.pairs(fields, Reply.Bulk::new);
     }
 
-    static Plan hgetall(Arguments arguments) {
-        return read(arguments, fields -> {
-            List<Reply> pairs = new ArrayList<>(2 * fields.size());
-            fields.forEach((name, value) -> {
-                pairs.add(new Reply.Bulk(name));
-                pairs.add(new Reply.Bulk(value));
-            });
-            return new Reply.Pairs(pairs);
-        });
+    static Reply hkeys(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return Replies.array(fields.keySet(), Reply.Bulk::new);
     }
 
-    static Plan hkeys(Arguments arguments) {
-        return read(arguments, fields -> bulks(fields.keySet()));
+    static Reply hvals(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return Replies.array(fields.values(), Reply.Bulk::new);
     }
 
-    static Plan hvals(Arguments arguments) {
-        return read(arguments, fields -> bulks(fields.values()));
+    static Reply hexists(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return fields.containsKey(arguments.bytes(2)) ? Reply.ONE : Reply.ZERO;
     }
 
-    private static Reply bulks(Iterable<Bytes> values) {
-        List<Reply> bulks = new ArrayList<>();
-        values.forEach(value -> bulks.add(new Reply.Bulk(value)));
-        return new Reply.Array(bulks);
+    static Reply hlen(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return new Reply.Amount(fields.size());
     }
 
-    static Plan hexists(Arguments arguments) {
-        Bytes name = arguments.bytes(2);
-        return read(arguments, fields -> fields.containsKey(name) ? Reply.ONE : Reply.ZERO);
-    }
-
-    static Plan hlen(Arguments arguments) {
-        return read(arguments, fields -> new Reply.Amount(fields.size()));
-    }
-
-    static Plan hstrlen(Arguments arguments) {
-        Bytes name = arguments.bytes(2);
-        return read(
-                arguments,
-                fields ->
-                        new Reply.Amount(fields.getOrDefault(name, Bytes.EMPTY).length()));
+    static Reply hstrlen(Arguments arguments, Map<Bytes, Bytes> fields) {
+        return new Reply.Amount(
+                fields.getOrDefault(arguments.bytes(2), Bytes.EMPTY).length());
     }
 
     /** HSET, and HMSET, which has another answer. */
-    static Plan hset(Arguments arguments, String command) throws CommandException {
+    static Plan hset(Arguments arguments) throws CommandException {
         if (arguments.count() % 2 != 0) {
-            throw new CommandException("ERR wrong number of arguments for '" + command + "' command");
+            throw CommandException.wrongArity(arguments.command());
         }
         Map<Bytes, Bytes> fields = new LinkedHashMap<>();
         for (int i = 2; i < arguments.count(); i += 2) {
             fields.put(arguments.bytes(i), arguments.bytes(i + 1));
         }
         Mutation put = new Mutation.HashPut(fields, false);
-        boolean counts = command.equals("hset");
-        return change(
+        boolean counts = arguments.command().equals("hset");
+        return Writes.one(
                 arguments, put, reply -> !counts && reply instanceof Mutation.Reply.Amount ? Reply.OK : general(reply));
     }
 
     static Plan hsetnx(Arguments arguments) {
         Mutation put = new Mutation.HashPut(Map.of(arguments.bytes(2), arguments.bytes(3)), true);
-        return change(arguments, put, Hashes::general);
+        return Writes.one(arguments, put, Hashes::general);
     }
 
     static Plan hdel(Arguments arguments) {
         Set<Bytes> names = new HashSet<>(arguments.allFrom(2));
-        return change(arguments, new Mutation.HashRemove(names), Hashes::general);
+        return Writes.one(arguments, new Mutation.HashRemove(names), Hashes::general);
     }
 
     static Plan hincrby(Arguments arguments) throws CommandException {
         Mutation add = new Mutation.HashAdd(arguments.bytes(2), arguments.integer(3));
-        return change(
-                arguments,
-                add,
-                reply -> reply instanceof Mutation.Reply.Failed failed
-                                && failed.failure() == Mutation.Failure.NOT_AN_INTEGER
-                        ? NO_INTEGER
-                        : general(reply));
-    }
-
-    private static Plan change(Arguments arguments, Mutation mutation, Function<Mutation.Reply, Reply> answer) {
-        return new Plan.Write(
-                List.of(new WritePath.Change(arguments.key(1), mutation)), replies -> answer.apply(replies.get(0)));
+        Mutation.Reply noInteger = new Mutation.Reply.Failed(Mutation.Failure.NOT_AN_INTEGER);
+        return Writes.one(arguments, add, reply -> reply.equals(noInteger) ? NO_INTEGER : general(reply));
     }
 
     private static Reply general(Mutation.Reply reply) {

@@ -6,9 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -70,12 +68,7 @@ public final class HomeCommands {
     }
 
     private static Reply pairs(Map<String, Object> fields) {
-        List<Reply> pairs = new ArrayList<>();
-        fields.forEach((name, value) -> {
-            pairs.add(Reply.Bulk.of(name));
-            pairs.add(Reply.Bulk.of(value.toString()));
-        });
-        return new Reply.Pairs(pairs);
+        return Replies.pairs(fields, text -> Reply.Bulk.of(text.toString()));
     }
 
     Plan access(Arguments arguments) throws CommandException {

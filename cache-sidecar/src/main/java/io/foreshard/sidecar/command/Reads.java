@@ -24,14 +24,15 @@ final class Reads {
     }
 
     static Plan get(Arguments arguments) {
-        return one(arguments, Reads::string);
+        return new Plan.Read(List.of(arguments.key(1)), (copies, now) -> string(copies.get(0), now));
     }
 
     static Reply string(ItemCopy copy, long nowMillis) {
         ItemValue value = copy.valueAt(nowMillis);
-        return value == null || value.type() == ItemValue.Type.STRING
-                ? Replies.bulkOrNull(copy.stringAt(nowMillis))
-                : Replies.WRONG_TYPE;
+        if (value instanceof ItemValue.StringValue string) {
+            return new Reply.Bulk(string.bytes());
+        }
+        return value == null ? Reply.NULL : Replies.WRONG_TYPE;
     }
 
     static Plan strlen(Arguments arguments) {
@@ -45,9 +46,7 @@ final class Reads {
     static Plan mget(Arguments arguments) {
         return new Plan.Read(
                 arguments.keysFrom(1),
-                (copies, now) -> new Reply.Array(copies.stream()
-                        .map(copy -> Replies.bulkOrNull(copy.stringAt(now)))
-                        .toList()));
+                (copies, now) -> Replies.array(copies, copy -> Replies.bulkOrNull(copy.stringAt(now))));
     }
 
     static Plan exists(Arguments arguments) {

@@ -3,6 +3,11 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.resp.Reply;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Redis's replies for the answers of homes and caches. */
@@ -15,6 +20,19 @@ final class Replies {
 
     static Reply bulkOrNull(@Nullable Bytes value) {
         return value == null ? Reply.NULL : new Reply.Bulk(value);
+    }
+
+    static <T> Reply array(Collection<T> elements, Function<T, Reply> reply) {
+        return new Reply.Array(elements.stream().map(reply).toList());
+    }
+
+    static <T> Reply pairs(Map<? extends T, ? extends T> fields, Function<T, Reply> reply) {
+        List<Reply> pairs = new ArrayList<>(2 * fields.size());
+        fields.forEach((name, value) -> {
+            pairs.add(reply.apply(name));
+            pairs.add(reply.apply(value));
+        });
+        return new Reply.Pairs(pairs);
     }
 
     static Reply failure(Mutation.Failure failure) {

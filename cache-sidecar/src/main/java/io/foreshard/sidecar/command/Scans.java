@@ -7,7 +7,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -58,7 +57,7 @@ final class Scans {
 
     private record Scan(Place place, int count, Predicate<String> wanted) {}
 
-    Plan scan(Arguments arguments, Session session) throws CommandException {
+    Plan scan(Arguments arguments) throws CommandException {
         long after = cursor(arguments.text(1));
         String pattern = "";
         int count = MIN;
@@ -75,11 +74,11 @@ final class Scans {
         }
         String customer = customer(pattern);
         Glob glob = new Glob(pattern);
-        User user = session.user().orElseThrow();
+        User user = arguments.session().user().orElseThrow();
         if (!user.mayReadSomeOf(customer)) {
             return new Plan.Answer(reply(0, List.of()));
         }
-        Place place = new Place(session.id(), customer, after);
+        Place place = new Place(arguments.session().id(), customer, after);
         Scan scan = new Scan(place, count, key -> glob.matches(key) && user.mayRead(key));
         return new Plan.Inquiry(() -> list(place).thenApply(all -> page(all, scan)));
     }
@@ -148,9 +147,8 @@ final class Scans {
     }
 
     private static Reply reply(long cursor, List<ItemId> page) {
-        List<Reply> keys = new ArrayList<>(page.size());
-        page.forEach(item -> keys.add(Reply.Bulk.of(item.key())));
-        return new Reply.Array(List.of(Reply.Bulk.of(Long.toString(cursor)), new Reply.Array(keys)));
+        Reply keys = Replies.array(page, item -> Reply.Bulk.of(item.key()));
+        return new Reply.Array(List.of(Reply.Bulk.of(Long.toString(cursor)), keys));
     }
 
     private static long position(ItemId item) {

@@ -57,7 +57,7 @@ public final class Session {
 
     /** Whether no command needs a check: the user may access every key, and no transaction is open. */
     public boolean mayTouchEverything() {
-        return everything;
+        return everything && !transaction;
     }
 
     /** Between MULTI and EXEC. */
@@ -67,7 +67,6 @@ public final class Session {
 
     void inTransaction(boolean open) {
         transaction = open;
-        everything = !open && user().map(User::mayTouchEverything).orElse(false);
     }
 
     /** Whether reads go to the home. */

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The options after SET's value or GETEX's key. Which of them go together is Redis's rule: the same unit of time may even be
@@ -10,95 +11,59 @@ import java.util.Locale;
  */
 final class SetOptions {
 
-    private static final int NO_TIME = -1;
+    static final Set<String> OF_SET = Set.of("nx", "xx", "get", "keepttl");
+    static final Set<String> OF_GETEX = Set.of("persist");
+
+    private static final Set<String> UNITS = Set.of("ex", "px", "exat", "pxat");
 
     private final Arguments arguments;
-    private final boolean forGetex;
-    private Condition condition = Condition.ALWAYS;
+    private String condition = "";
+    private String expiry = "";
+    private int timeIndex;
     private boolean returnPrevious;
-    private boolean keep;
-    private boolean persist;
-    private Expiries.Unit unit = Expiries.Unit.EX;
-    private int time = NO_TIME;
 
-    private SetOptions(Arguments arguments, boolean forGetex) {
+    /** @param flags the options without a time that the command has */
+    SetOptions(Arguments arguments, int start, Set<String> flags) throws CommandException {
         this.arguments = arguments;
-        this.forGetex = forGetex;
-    }
-
-    static SetOptions ofSet(Arguments arguments) throws CommandException {
-        SetOptions options = new SetOptions(arguments, false);
-        options.readFrom(3);
-        return options;
-    }
-
-    static SetOptions ofGetex(Arguments arguments) throws CommandException {
-        SetOptions options = new SetOptions(arguments, true);
-        options.readFrom(2);
-        return options;
-    }
-
-    private void readFrom(int start) throws CommandException {
-        int index = start;
-        while (index < arguments.count()) {
-            index += option(arguments.word(index), index);
-        }
-    }
-
-    /** @return how many arguments the option takes */
-    private int option(String word, int index) throws CommandException {
-        boolean known = switch (word) {
-            case "nx" -> condition(Condition.IF_ABSENT);
-            case "xx" -> condition(Condition.IF_PRESENT);
-            case "get" -> !forGetex && (returnPrevious = true);
-            case "keepttl" -> !forGetex && time == NO_TIME && (keep = true);
-            case "persist" -> forGetex && time == NO_TIME && (persist = true);
-            default -> false;
-        };
-        if (known) {
-            return 1;
-        }
-        if (isUnit(word) && index + 1 < arguments.count() && !keep && !persist) {
-            Expiries.Unit given = Expiries.Unit.valueOf(word.toUpperCase(Locale.ROOT));
-            if (time == NO_TIME || given == unit) {
-                unit = given;
-                time = index + 1;
-                return 2;
+        for (int i = start; i < arguments.count(); i++) {
+            String option = arguments.word(i);
+            if (UNITS.contains(option) && i + 1 < arguments.count()) {
+                timeIndex = ++i;
+            } else if (!flags.contains(option)) {
+                throw new CommandException(Arguments.SYNTAX);
+            }
+            switch (option) {
+                case "get" -> returnPrevious = true;
+                case "nx", "xx" -> condition = onlyOne(condition, option);
+                default -> expiry = onlyOne(expiry, option);
             }
         }
-        throw new CommandException(Arguments.SYNTAX);
     }
 
-    private boolean condition(Condition wanted) {
-        boolean possible = !forGetex && (condition == Condition.ALWAYS || condition == wanted);
-        if (possible) {
-            condition = wanted;
+    private static String onlyOne(String earlier, String option) throws CommandException {
+        if (!earlier.isEmpty() && !earlier.equals(option)) {
+            throw new CommandException(Arguments.SYNTAX);
         }
-        return possible;
-    }
-
-    private static boolean isUnit(String word) {
-        return word.equals("ex") || word.equals("px") || word.equals("exat") || word.equals("pxat");
+        return option;
     }
 
     Condition condition() {
-        return condition;
+        return switch (condition) {
+            case "nx" -> Condition.IF_ABSENT;
+            case "xx" -> Condition.IF_PRESENT;
+            default -> Condition.ALWAYS;
+        };
     }
 
     boolean returnsPrevious() {
         return returnPrevious;
     }
 
-    /** Whether no option about the expiry was given. */
-    boolean isSilent() {
-        return time == NO_TIME && !keep && !persist;
-    }
-
     /** Never, for PERSIST and for a SET without an option about it. */
-    Expiry expiry(String command) throws CommandException {
-        if (time != NO_TIME) {
-            return Expiries.positive(arguments, time, unit, command);
+    Expiry expiry() throws CommandException {
+        if (UNITS.contains(expiry)) {
+            return Expiries.positive(arguments, timeIndex, Expiries.Unit.valueOf(expiry.toUpperCase(Locale.ROOT)));
         }
-        return keep ? new Expiry.Keep() : new Expiry.Never();
+        return expiry.equals("keepttl") ? new Expiry.Keep() : new Expiry.Never();
     }
 }

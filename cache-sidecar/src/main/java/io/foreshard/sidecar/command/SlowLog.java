@@ -82,7 +82,7 @@ public final class SlowLog {
     }
 
     /** SLOWLOG GET, LEN and RESET, for users that may access every key. */
-    Plan command(Arguments arguments, Session session) throws CommandException {
+    synchronized Reply command(Arguments arguments, Session session) throws CommandException {
         if (!session.mayTouchEverything()) {
             throw new CommandException(
                     "NOPERM SLOWLOG shows the keys of all users, and this user may not access all keys");
@@ -90,42 +90,28 @@ public final class SlowLog {
         String word = arguments.word(1);
         int most = word.equals("get") ? 3 : 2;
         if (!Set.of("get", "len", "reset").contains(word)) {
-            throw ConnectionCommands.unknownSubcommand(arguments, "SLOWLOG");
+            throw arguments.unknownSubcommand();
         }
         if (arguments.count() > most) {
-            throw new CommandException("ERR wrong number of arguments for 'slowlog|" + word + "' command");
+            throw CommandException.wrongArity("slowlog|" + word);
         }
-        return new Plan.Answer(
-                switch (word) {
-                    case "get" -> latest(arguments.count() == 2 ? SHOWN : count(arguments));
-                    case "len" -> new Reply.Amount(size());
-                    default -> reset();
-                });
+        return switch (word) {
+            case "get" ->
+                new Reply.Array(entries.stream().limit(count(arguments)).toList());
+            case "len" -> new Reply.Amount(entries.size());
+            default -> {
+                entries.clear();
+                yield Reply.OK;
+            }
+        };
     }
 
     private static long count(Arguments arguments) throws CommandException {
         String wrong = "ERR count should be greater than or equal to -1";
-        try {
-            long count = arguments.integer(2);
-            if (count < -1) {
-                throw new CommandException(wrong);
-            }
-            return count == -1 ? Long.MAX_VALUE : count;
-        } catch (CommandException e) {
+        long count = arguments.count() == 2 ? SHOWN : arguments.integer(2, wrong);
+        if (count < -1) {
             throw new CommandException(wrong);
         }
-    }
-
-    private synchronized Reply latest(long count) {
-        return new Reply.Array(entries.stream().limit(count).toList());
-    }
-
-    private synchronized int size() {
-        return entries.size();
-    }
-
-    private synchronized Reply reset() {
-        entries.clear();
-        return Reply.OK;
+        return count == -1 ? Long.MAX_VALUE : count;
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.Glob;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -40,13 +39,8 @@ record User(String name, boolean strict, List<Keys> keys) {
         keys = List.copyOf(keys);
     }
 
-    static User of(SidecarSettings.User user, boolean strict) {
-        List<Keys> keys = user.keyPatterns().stream().map(Keys::parse).toList();
-        return new User(user.name(), strict, keys);
-    }
-
-    static User unrestricted(String name, boolean strict) {
-        return new User(name, strict, List.of(new Keys(new Glob("*"), false)));
+    static User of(String name, boolean strict, List<String> keyPatterns) {
+        return new User(name, strict, keyPatterns.stream().map(Keys::parse).toList());
     }
 
     boolean mayTouchEverything() {

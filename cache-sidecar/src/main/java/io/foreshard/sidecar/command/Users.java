@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.SidecarSettings.Mode;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,9 +30,9 @@ public final class Users {
 
     /** Those of the configuration; without any, everybody is the unrestricted default user. */
     public static Users of(SidecarSettings settings) {
-        Users result = new Users(User.unrestricted("default", settings.defaultMode() == SidecarSettings.Mode.STRICT));
+        Users result = new Users(User.of("default", settings.defaultMode() == Mode.STRICT, List.of("*")));
         settings.users().forEach((name, user) -> {
-            result.users.put(name, User.of(user, settings.modeOf(user) == SidecarSettings.Mode.STRICT));
+            result.users.put(name, User.of(user.name(), settings.modeOf(user) == Mode.STRICT, user.keyPatterns()));
             result.passwords.put(name, user.password());
         });
         result.refresh();

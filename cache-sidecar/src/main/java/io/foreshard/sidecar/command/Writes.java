@@ -9,16 +9,21 @@ import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Commands that change items. Those with several keys change each of them atomically, not all of them together. */
 final class Writes {
 
     private Writes() {}
 
-    private static Plan one(Arguments arguments, Mutation mutation, Reply done, Reply notPerformed) {
+    /** A change of the first key, and the reply to what its home answers. */
+    static Plan one(Arguments arguments, Mutation mutation, Function<Mutation.Reply, Reply> answer) {
         return new Plan.Write(
-                List.of(new WritePath.Change(arguments.key(1), mutation)),
-                replies -> Replies.of(replies.get(0), done, notPerformed));
+                List.of(new WritePath.Change(arguments.key(1), mutation)), replies -> answer.apply(replies.get(0)));
+    }
+
+    static Plan one(Arguments arguments, Mutation mutation, Reply done, Reply notPerformed) {
+        return one(arguments, mutation, reply -> Replies.of(reply, done, notPerformed));
     }
 
     private static Mutation.Put put(Arguments arguments, int value, Expiry expiry, Condition condition) {
@@ -26,22 +31,14 @@ final class Writes {
     }
 
     static Plan set(Arguments arguments) throws CommandException {
-        SetOptions options = SetOptions.ofSet(arguments);
-        Mutation.Put put = new Mutation.Put(
-                new ItemValue.StringValue(arguments.bytes(2)),
-                options.expiry("set"),
-                options.condition(),
-                options.returnsPrevious());
+        SetOptions options = new SetOptions(arguments, 3, SetOptions.OF_SET);
+        ItemValue value = new ItemValue.StringValue(arguments.bytes(2));
+        Mutation put = new Mutation.Put(value, options.expiry(), options.condition(), options.returnsPrevious());
         return one(arguments, put, Reply.OK, Reply.NULL);
     }
 
-    static Plan setex(Arguments arguments) throws CommandException {
-        Expiry expiry = Expiries.positive(arguments, 2, Expiries.Unit.EX, "setex");
-        return one(arguments, put(arguments, 3, expiry, Condition.ALWAYS), Reply.OK, Reply.NULL);
-    }
-
-    static Plan psetex(Arguments arguments) throws CommandException {
-        Expiry expiry = Expiries.positive(arguments, 2, Expiries.Unit.PX, "psetex");
+    static Plan setex(Arguments arguments, Expiries.Unit unit) throws CommandException {
+        Expiry expiry = Expiries.positive(arguments, 2, unit);
         return one(arguments, put(arguments, 3, expiry, Condition.ALWAYS), Reply.OK, Reply.NULL);
     }
 
@@ -52,7 +49,7 @@ final class Writes {
 
     static Plan mset(Arguments arguments) throws CommandException {
         if (arguments.count() % 2 == 0) {
-            throw new CommandException("ERR wrong number of arguments for 'mset' command");
+            throw CommandException.wrongArity("mset");
         }
         List<WritePath.Change> changes = new ArrayList<>();
         for (int i = 1; i < arguments.count(); i += 2) {
@@ -90,12 +87,12 @@ final class Writes {
 
     /** Redis looks at the item before it looks at the time given, so a wrong time matters only if there is a string. */
     static Plan getex(Arguments arguments) throws CommandException {
-        SetOptions options = SetOptions.ofGetex(arguments);
-        if (options.isSilent()) {
+        if (arguments.count() == 2) {
             return Reads.get(arguments);
         }
+        SetOptions options = new SetOptions(arguments, 2, SetOptions.OF_GETEX);
         try {
-            Mutation change = new Mutation.Expire(options.expiry("getex"), true);
+            Mutation change = new Mutation.Expire(options.expiry(), true);
             return one(arguments, change, Reply.NULL, Reply.NULL);
         } catch (CommandException e) {
             return Reads.one(arguments, (copy, now) -> {
@@ -121,9 +118,9 @@ final class Writes {
         return one(arguments, new Mutation.Append(arguments.bytes(2)), Reply.OK, Reply.NULL);
     }
 
-    static Plan expire(Arguments arguments, Expiries.Unit unit, String command) throws CommandException {
+    static Plan expire(Arguments arguments, Expiries.Unit unit) throws CommandException {
         Mutation.ExpiryCondition condition = Expiries.condition(arguments, 3);
-        Mutation change = new Mutation.Expire(Expiries.any(arguments, 2, unit, command), false, condition);
+        Mutation change = new Mutation.Expire(Expiries.any(arguments, 2, unit), false, condition);
         return one(arguments, change, Reply.ONE, Reply.ZERO);
     }
 
