@@ -3,8 +3,6 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
@@ -21,6 +19,7 @@ import io.foreshard.sidecar.items.LocalCache;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
+import io.foreshard.sidecar.items.StoreWrites;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.server.CommandRunner;
@@ -36,7 +35,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Everything that answers requests, put together; what it is built on stays the caller's to close. Thread-safe. */
 final class DataPlane implements AutoCloseable {
@@ -65,14 +63,15 @@ final class DataPlane implements AutoCloseable {
     /**
      * What it is built on.
      *
+     * @param nearby partitions of this region
      * @param connectionsPerHome to each partition; half of them read, half write
      * @param cacheable whether policies allow a copy of this key in this region
      * @param info returns the text of INFO
      */
     record Foundations(
-            Region region,
-            Topology topology,
+            Set<PartitionId> nearby,
             Map<PartitionId, ? extends PartitionStore> stores,
+            StoreWrites writes,
             Map<PartitionId, HomeCommands.Address> addresses,
             int connectionsPerHome,
             HomeMap map,
@@ -129,12 +128,8 @@ final class DataPlane implements AutoCloseable {
     private static Homes.Settings homeSettings(SidecarSettings settings, Foundations on) {
         Routing routing =
                 new Routing(settings.freezeWaitBound(), settings.requestTimeout(), FIRST_RETRY, MAX_RETRY_PAUSE);
-        Set<PartitionId> nearby = on.stores().keySet().stream()
-                .filter(id ->
-                        on.topology().regionOf(id).filter(on.region()::equals).isPresent())
-                .collect(Collectors.toSet());
         int half = Math.max(1, on.connectionsPerHome() / 2);
-        return new Homes.Settings(nearby, routing, half, half, MAX_QUEUED);
+        return new Homes.Settings(on.nearby(), routing, half, half, MAX_QUEUED, on.writes());
     }
 
     /**

@@ -256,9 +256,9 @@ final class SidecarProcess implements Service {
                 configuration.sidecar(),
                 own,
                 new DataPlane.Foundations(
-                        region,
-                        topology,
-                        restricted(policies),
+                        localStores().keySet(),
+                        stores,
+                        firstHomes().restrictedBy(policies),
                         addresses(),
                         connectionsPerHome(),
                         homes,
@@ -273,7 +273,7 @@ final class SidecarProcess implements Service {
                         clock)));
     }
 
-    private Map<PartitionId, PartitionStore> restricted(RegionPolicies policies) {
+    private FirstHomes firstHomes() {
         FirstHomes firstHomes = resources.add(new FirstHomes(
                 region,
                 new AllowedHomes(topology),
@@ -281,9 +281,7 @@ final class SidecarProcess implements Service {
                 stores,
                 new PolicyMigrations(messaging, configuration.timeScale(), clock)));
         var unused = timer.scheduleWithFixedDelay(firstHomes::recover, 0, RECOVER_SECONDS, TimeUnit.SECONDS);
-        Map<PartitionId, PartitionStore> restricted = new TreeMap<>();
-        stores.forEach((id, store) -> restricted.put(id, firstHomes.restrict(store, policies)));
-        return restricted;
+        return firstHomes;
     }
 
     private int connectionsPerHome() {

@@ -11,6 +11,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
+import io.foreshard.sidecar.items.StoreWrites;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.server.RequestLog;
 import io.foreshard.sidecar.transport.EventLoops;
@@ -92,9 +93,9 @@ final class ModelSidecar implements AutoCloseable {
                 configuration.sidecar(),
                 configuration.sidecar(EU).orElseThrow(),
                 new DataPlane.Foundations(
-                        EU,
-                        topology,
+                        Set.of(EU_1),
                         distant(distanceMillis),
+                        StoreWrites::direct,
                         Map.of(),
                         8,
                         map,

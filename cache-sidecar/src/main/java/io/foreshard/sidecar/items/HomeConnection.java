@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,7 @@ final class HomeConnection implements AutoCloseable {
 
     private final PartitionStore store;
     private final Homes homes;
-    private final int maxQueued;
+    private final Homes.Settings settings;
     private final Lane<List<HomeRequest.Read>> reads;
     private final Lane<HomeRequest.Write> prompt;
     private final Lane<HomeRequest.Write> pipelined;
@@ -49,7 +50,7 @@ final class HomeConnection implements AutoCloseable {
     HomeConnection(PartitionStore store, Homes.Settings settings, Homes homes) {
         this.store = store;
         this.homes = homes;
-        this.maxQueued = settings.maxQueued();
+        this.settings = settings;
         String name = store.id().name();
         this.breaker = CircuitBreaker.of(name, breakerConfig());
         this.reads = new Lane<>(
@@ -60,8 +61,8 @@ final class HomeConnection implements AutoCloseable {
     }
 
     private Lane<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
-        return new Lane<>(
-                name, threads, maxQueued, maxBatch, write -> write.goesAlone() ? maxBatch : write.size(), this::write);
+        ToLongFunction<HomeRequest.Write> size = write -> write.goesAlone() ? maxBatch : write.size();
+        return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::write);
     }
 
     /** A home counts as down when most of its latest calls had no answer; a second later it is tried again. */
@@ -196,11 +197,7 @@ final class HomeConnection implements AutoCloseable {
                         .map(step -> new PartitionStore.Write(
                                 write.key().item(), write.home().epoch(), step.operation(), step.mutation())))
                 .toList();
-        if (writes.size() > 1) {
-            return guarded(() -> store.apply(writes));
-        }
-        PartitionStore.Write one = writes.get(0);
-        return List.of(guarded(() -> store.apply(one.item(), one.epoch(), one.operation(), one.mutation())));
+        return guarded(() -> settings.writes().apply(store, writes));
     }
 
     private <R> R guarded(Supplier<R> call) {

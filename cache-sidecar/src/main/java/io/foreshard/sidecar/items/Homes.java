@@ -48,7 +48,8 @@ public final class Homes implements AutoCloseable {
      * @param writers threads that write to one home, each a batch at a time; a third of them for pipelines
      * @param maxQueued groups of reads, and writes, that wait for one home
      */
-    public record Settings(Set<PartitionId> nearby, Routing routing, int readers, int writers, int maxQueued) {}
+    public record Settings(
+            Set<PartitionId> nearby, Routing routing, int readers, int writers, int maxQueued, StoreWrites writes) {}
 
     /** @param stores every partition there is; they stay the caller's to close */
     public Homes(

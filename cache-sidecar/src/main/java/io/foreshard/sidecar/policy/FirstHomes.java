@@ -18,6 +18,7 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.sidecar.items.StoreWrites;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -100,9 +101,9 @@ public final class FirstHomes implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** The partition as this sidecar may use it: nothing is created there that the policies forbid. */
-    public PartitionStore restrict(PartitionStore store, RegionPolicies policies) {
-        return new RestrictedStore(store, policies, allowed, this::find);
+    /** Writes that create nothing where the policies forbid it. */
+    public StoreWrites restrictedBy(RegionPolicies policies) {
+        return new RestrictedWrites(policies, allowed, this::find);
     }
 
     /** Begins to look for a home, unless that is under way. */

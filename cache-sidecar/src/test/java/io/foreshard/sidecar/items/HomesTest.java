@@ -91,7 +91,7 @@ class HomesTest {
         return new Homes(
                 Map.of(PARTITION, store),
                 map,
-                new Homes.Settings(Set.of(), routing, 1, 1, queued),
+                new Homes.Settings(Set.of(), routing, 1, 1, queued, StoreWrites::direct),
                 Watermarks.none(),
                 timer,
                 InstantSource.system());

@@ -77,7 +77,7 @@ class MovingItemTest {
         homes = new Homes(
                 Map.of(OLD, forgetful(source), NEW, target),
                 map,
-                new Homes.Settings(Set.of(), routing, 2, 2, 100),
+                new Homes.Settings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
                 Watermarks.none(),
                 timer,
                 CLOCK);

@@ -81,7 +81,7 @@ class ReadPathTest {
     }
 
     private Homes homes(PartitionStore of) {
-        Homes.Settings settings = new Homes.Settings(Set.of(), routing, 2, 1, 100);
+        Homes.Settings settings = new Homes.Settings(Set.of(), routing, 2, 1, 100, StoreWrites::direct);
         return new Homes(Map.of(HOME, of), map, settings, watermarks, timer, clock);
     }
 

@@ -114,7 +114,12 @@ class ShadowsTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         LocalCache local = new LocalCache(0, new Floors(4, 0), key -> true);
         try (Homes homes = new Homes(
-                Map.of(), map, new Homes.Settings(Set.of(), routing, 1, 1, 1), Watermarks.none(), timer, clock)) {
+                Map.of(),
+                map,
+                new Homes.Settings(Set.of(), routing, 1, 1, 1, StoreWrites::direct),
+                Watermarks.none(),
+                timer,
+                clock)) {
             ReadPath reads = new ReadPath(
                     new Staleness(Duration.ofDays(30_000), Duration.ZERO),
                     Duration.ofMinutes(1),

@@ -18,13 +18,11 @@ import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.sidecar.items.StoreWrites;
 import io.foreshard.simulation.ModelPartitionStore;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +31,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RestrictedStoreTest {
+class RestrictedWritesTest {
 
     private static final Region EU = new Region("eu");
     private static final Region US = new Region("us");
@@ -47,8 +45,7 @@ class RestrictedStoreTest {
     private final RegionPolicies policies =
             new RegionPolicies(US, new ControlGroup("s", 0), Optional.of(Set.of("german")));
     private final List<ItemId> homeless = new ArrayList<>();
-    private final PartitionStore restricted = new RestrictedStore(
-            store,
+    private final StoreWrites restricted = new RestrictedWrites(
             policies,
             new AllowedHomes(new Topology(
                     List.of(EU, US),
@@ -84,7 +81,7 @@ class RestrictedStoreTest {
 
     /** The version that each write made, or why it was refused. */
     private List<Object> write(Write... writes) {
-        return restricted.apply(List.of(writes)).stream()
+        return restricted.apply(store, List.of(writes)).stream()
                 .map(outcome -> outcome instanceof WriteOutcome.Accepted accepted
                         ? (Object) accepted.version()
                         : ((WriteOutcome.Refused) outcome).refusal())
@@ -101,10 +98,7 @@ class RestrictedStoreTest {
         assertEquals(List.of(NEW), homeless);
         assertEquals(
                 0, store.inspect(NEW).snapshot().map(copy -> copy.version()).orElse(0L));
-        Write one = append(NEW);
-        assertEquals(
-                new WriteOutcome.Refused(elsewhere),
-                restricted.apply(one.item(), one.epoch(), one.operation(), one.mutation()));
+        assertEquals(List.of(elsewhere), write(append(NEW)));
         assertEquals(List.of(0L), write(delete(NEW)), "it creates nothing");
     }
 
@@ -116,27 +110,5 @@ class RestrictedStoreTest {
         read("german", List.of("us"));
         assertEquals(List.of(1L, 1L), write(append(OTHER), append(NEW)));
         assertEquals(List.of(), homeless);
-    }
-
-    /** A default method would silently do without what the store itself does better: batches, its clock. */
-    @Test
-    void every_method_of_a_store_is_passed_on() {
-        List<String> own = Arrays.stream(RestrictedStore.class.getDeclaredMethods())
-                .map(RestrictedStoreTest::signature)
-                .toList();
-        List<String> missing = Arrays.stream(PartitionStore.class.getMethods())
-                .filter(method -> !Modifier.isStatic(method.getModifiers()))
-                .map(RestrictedStoreTest::signature)
-                .filter(method -> !own.contains(method))
-                .sorted()
-                .toList();
-        assertEquals(List.of("inspect(ItemId)", "read(ItemId, long)"), missing, "these call others");
-    }
-
-    private static String signature(Method method) {
-        List<String> types = Arrays.stream(method.getParameterTypes())
-                .map(Class::getSimpleName)
-                .toList();
-        return method.getName() + "(" + String.join(", ", types) + ")";
     }
 }

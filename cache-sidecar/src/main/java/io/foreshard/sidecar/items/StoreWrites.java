@@ -1,0 +1,22 @@
+package io.foreshard.sidecar.items;
+
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.WriteOutcome;
+import java.util.List;
+
+/** How writes get into a store. Thread-safe; blocks. */
+@FunctionalInterface
+public interface StoreWrites {
+
+    /** As {@link PartitionStore#apply(List)}. */
+    List<WriteOutcome> apply(PartitionStore store, List<PartitionStore.Write> writes);
+
+    /** Passes them on; a single one needs no batch. */
+    static List<WriteOutcome> direct(PartitionStore store, List<PartitionStore.Write> writes) {
+        if (writes.size() != 1) {
+            return store.apply(writes);
+        }
+        PartitionStore.Write one = writes.get(0);
+        return List.of(store.apply(one.item(), one.epoch(), one.operation(), one.mutation()));
+    }
+}

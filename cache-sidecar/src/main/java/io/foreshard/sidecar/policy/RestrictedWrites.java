@@ -1,0 +1,100 @@
+package io.foreshard.sidecar.policy;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.placement.AllowedHomes;
+import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.PartitionStore.Located;
+import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.Refusal;
+import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.sidecar.items.StoreWrites;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Creates nothing in a partition that the placement policies forbid there. Such a write is refused as if the item were on its way to
+ * another home, and {@link FirstHomes} finds that home. An item that exists is written: it is about to be migrated. Thread-safe.
+ *
+ * @param firstHomes finds a home for an item that was refused; does not block
+ */
+record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<FirstHomes.Homeless> firstHomes)
+        implements StoreWrites {
+
+    /** Of an item that may not be created here no write of the batch is done, so that none overtakes another. */
+    @Override
+    public List<WriteOutcome> apply(PartitionStore store, List<Write> writes) {
+        Map<ItemId, Refusal> refused = policies.isEveryHomeAllowed() ? Map.of() : refusals(store, writes);
+        if (refused.isEmpty()) {
+            return StoreWrites.direct(store, writes);
+        }
+        List<Write> others = writes.stream()
+                .filter(write -> !refused.containsKey(write.item()))
+                .toList();
+        List<WriteOutcome> applied = others.isEmpty() ? List.of() : store.apply(others);
+        Iterator<WriteOutcome> next = applied.iterator();
+        List<WriteOutcome> outcomes = new ArrayList<>(writes.size());
+        for (Write write : writes) {
+            Refusal refusal = refused.get(write.item());
+            outcomes.add(refusal == null ? next.next() : new WriteOutcome.Refused(refusal));
+        }
+        return outcomes;
+    }
+
+    private Map<ItemId, Refusal> refusals(PartitionStore store, List<Write> writes) {
+        Map<ItemId, Located> doubtful = new LinkedHashMap<>();
+        writes.stream()
+                .filter(write -> creates(write.mutation()) && !isAllowed(write.item(), store.id()))
+                .forEach(write -> doubtful.putIfAbsent(write.item(), new Located(write.item(), write.epoch())));
+        if (doubtful.isEmpty()) {
+            return Map.of();
+        }
+        Iterator<ReadOutcome> present =
+                store.read(List.copyOf(doubtful.values())).iterator();
+        Map<ItemId, Refusal> refusals = new HashMap<>();
+        doubtful.forEach((item, located) -> {
+            ReadOutcome read = present.next();
+            if (read instanceof ReadOutcome.Refused refused) {
+                refusals.put(item, refused.refusal());
+            } else if (read instanceof ReadOutcome.Answered answered
+                    && answered.value().isEmpty()) {
+                refusals.put(item, refuseNew(item, new Home(store.id(), located.epoch()), answered.version()));
+            }
+        });
+        return refusals;
+    }
+
+    private Refusal refuseNew(ItemId item, Home home, long version) {
+        Optional<OperatorPolicy> policy = policies.of(item);
+        if (policy.isEmpty()) {
+            return new Refusal.NotReady();
+        }
+        firstHomes.accept(new FirstHomes.Homeless(item, policy.get(), home, version));
+        return new Refusal.AskMap();
+    }
+
+    /** Not as long as the policies are unknown. */
+    private boolean isAllowed(ItemId item, PartitionId home) {
+        return policies.areKnown()
+                && policies.of(item).map(policy -> allowed.allows(policy, home)).orElse(true);
+    }
+
+    /** Whether it makes an item that does not exist. */
+    private static boolean creates(Mutation mutation) {
+        return switch (mutation.kind()) {
+            case PUT -> ((Mutation.Put) mutation).condition() != Mutation.Condition.IF_PRESENT;
+            case ADD, APPEND, HASH_PUT, HASH_ADD -> true;
+            case DELETE, EXPIRE, HASH_REMOVE -> false;
+        };
+    }
+}
