@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Asks executors to move items that may not stay where they are. Thread-safe. */
@@ -37,7 +37,7 @@ final class PolicyMigrations implements FirstHomes.MigrationRequests {
     }
 
     @Override
-    public CompletableFuture<Void> send(ItemId item, Home from, PartitionId to, String reason) {
+    public void send(ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed) {
         Instant now = clock.instant();
         MigrationRequest request = MigrationRequest.newBuilder()
                 .setId("policy-" + UUID.randomUUID())
@@ -52,21 +52,12 @@ final class PolicyMigrations implements FirstHomes.MigrationRequests {
                 .setDeadline(timeScale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
                 .setReason(reason)
                 .build();
-        CompletableFuture<Void> taken = new CompletableFuture<>();
-        var unused = messaging
-                .producer()
-                .send(
-                        new ProducerRecord<>(
-                                messaging.name(Topic.MIGRATION_REQUESTS),
-                                RecordKeys.ofCustomer(item.customerId()),
-                                codec.encode(request)),
-                        (metadata, failure) -> {
-                            if (failure == null) {
-                                taken.complete(null);
-                            } else {
-                                taken.completeExceptionally(failure);
-                            }
-                        });
-        return taken;
+        String topic = messaging.name(Topic.MIGRATION_REQUESTS);
+        var message = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), codec.encode(request));
+        var unused = messaging.producer().send(message, (metadata, failure) -> {
+            if (failure != null) {
+                ifFailed.accept(failure);
+            }
+        });
     }
 }

@@ -27,13 +27,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +75,8 @@ public final class FirstHomes implements AutoCloseable {
     /** Asks the executors to move an item. */
     @FunctionalInterface
     public interface MigrationRequests {
-        /** Completes when Kafka has the request; fails if it does not take it. */
-        CompletableFuture<Void> send(ItemId item, Home from, PartitionId to, String reason);
+        /** @param ifFailed called if Kafka does not take the request */
+        void send(ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed);
     }
 
     /**
@@ -116,33 +116,30 @@ public final class FirstHomes implements AutoCloseable {
             all.put(homeless.item(), homeless);
             return all;
         });
-        if (isFirst[0]) {
-            start(() -> find(customerId, homeless), () -> waiting.remove(customerId));
+        if (isFirst[0] && !start(() -> find(customerId, homeless))) {
+            waiting.remove(customerId);
         }
     }
 
     /** Completes assignments that another process has left behind: until then the customers have no home for new items. */
     public void recover() {
-        start(
-                () -> {
-                    try {
-                        assignments.completeAll();
-                        boolean unused = recovery.recovered();
-                    } catch (StoreException | ControlPlaneException e) {
-                        recovery.warn(
-                                "first homes that others have begun to assign cannot be looked for: {}",
-                                e.getMessage());
-                    }
-                },
-                () -> {});
+        start(() -> {
+            try {
+                assignments.completeAll();
+                boolean unused = recovery.recovered();
+            } catch (StoreException | ControlPlaneException e) {
+                recovery.warn("first homes that others have begun to assign cannot be looked for: {}", e.getMessage());
+            }
+        });
     }
 
-    private void start(Runnable task, Runnable ifRefused) {
+    private boolean start(Runnable task) {
         try {
             threads.execute(task);
+            return true;
         } catch (RejectedExecutionException e) {
             failures.warn("{} customers wait for a first home; others have to try again", MAX_QUEUED);
-            ifRefused.run();
+            return false;
         }
     }
 
@@ -176,29 +173,19 @@ public final class FirstHomes implements AutoCloseable {
         if (target.isEmpty() || requested.asMap().putIfAbsent(item, true) != null) {
             return false;
         }
-        boolean exists = homeless.version() > 0 || leaveTrace(homeless);
+        Home home = homeless.home();
+        PartitionStore store = stores.get(home.partition());
+        boolean exists = homeless.version() > 0 || (store != null && leaveTrace(store, item, home.epoch()));
         if (exists) {
-            var unused = requests.send(
-                            item,
-                            homeless.home(),
-                            target.get(),
-                            "policy " + homeless.policy().id())
-                    .whenComplete((sent, failure) -> {
-                        if (failure != null) {
-                            requested.invalidate(item);
-                            failures.warn(
-                                    "new items cannot be created where policies allow them, since no migration can be requested: {}",
-                                    failure.getMessage());
-                        }
-                    });
+            String reason = "policy " + homeless.policy().id();
+            requests.send(item, home, target.get(), reason, failure -> {
+                requested.invalidate(item);
+                failures.warn(
+                        "new items cannot be created where policies allow them, since no migration can be requested: {}",
+                        failure.getMessage());
+            });
         }
         return exists;
-    }
-
-    private boolean leaveTrace(Homeless homeless) {
-        PartitionStore store = stores.get(homeless.home().partition());
-        return store != null
-                && leaveTrace(store, homeless.item(), homeless.home().epoch());
     }
 
     /**

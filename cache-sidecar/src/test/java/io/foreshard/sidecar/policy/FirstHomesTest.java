@@ -12,6 +12,8 @@ import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.EtcdOptions;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -42,15 +43,17 @@ class FirstHomesTest {
         BlockingQueue<PartitionId> sent = new ArrayBlockingQueue<>(2);
         Topology topology = new Topology(
                 List.of(EU, US), Map.of(EU, Map.of(US, Duration.ofMillis(80))), Map.of(FORBIDDEN, US, ALLOWED, EU));
-        try (EtcdClient unused = EtcdClient.open(EtcdOptions.of(List.of(URI.create("http://127.0.0.1:1"))));
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                EtcdClient unused = EtcdClient.open(
+                        EtcdOptions.of(List.of(URI.create("http://127.0.0.1:" + silent.getLocalPort()))));
                 FirstHomes homes = new FirstHomes(
                         US,
                         new AllowedHomes(topology),
                         new CustomerAssignments(unused, Map.of()),
                         Map.of(),
-                        (item, from, to, reason) -> {
+                        (item, from, to, reason, ifFailed) -> {
                             sent.add(to);
-                            return CompletableFuture.failedFuture(new IllegalStateException("not authorized"));
+                            ifFailed.accept(new IllegalStateException("not authorized"));
                         })) {
             homes.find(DELETED);
             assertEquals(ALLOWED, sent.poll(10, TimeUnit.SECONDS));
