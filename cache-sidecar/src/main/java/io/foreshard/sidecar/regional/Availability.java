@@ -1,9 +1,7 @@
 package io.foreshard.sidecar.regional;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +17,6 @@ final class Availability {
     private static final Logger LOG = LoggerFactory.getLogger(Availability.class);
     private static final int FAILURES = 2;
     private static final long PROBE_MILLIS = 500;
-    private static final List<byte[]> PING = List.of("PING".getBytes(US_ASCII));
 
     private final RegionalRedis redis;
     private final ScheduledExecutorService timer;
@@ -65,7 +62,7 @@ final class Availability {
 
     private void probe() {
         try {
-            var unused = redis.call(PING);
+            var unused = redis.call(RedisConnection.words("PING"));
         } catch (IOException e) {
             probeLater();
             return;

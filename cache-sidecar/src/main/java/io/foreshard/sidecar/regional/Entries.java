@@ -13,8 +13,8 @@ import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
@@ -73,8 +73,8 @@ final class Entries {
         } else if (value instanceof ItemValue.HashValue hash) {
             out.putInt(hash.fields().size());
             hash.fields().forEach((name, content) -> {
-                put(out, name.array());
-                put(out, content.array());
+                out.putInt(name.length()).put(name.array());
+                out.putInt(content.length()).put(content.array());
             });
         }
         return out.array();
@@ -86,10 +86,6 @@ final class Entries {
                 ? 4 + 8 * hash.fields().size()
                 : 0;
         return Math.toIntExact(bytes + framing);
-    }
-
-    private static void put(ByteBuffer out, byte[] bytes) {
-        out.putInt(bytes.length).put(bytes);
     }
 
     Found decode(Key key, byte[] value) {
@@ -107,7 +103,7 @@ final class Entries {
         }
         try {
             return new Found(copy(key, in, from, length), token);
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
+        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             return new Found(null, token); // damaged; the next fill replaces it
         }
     }
@@ -118,7 +114,7 @@ final class Entries {
         int nameBytes = length < HEAD + FIXED ? -1 : in.getShort(fixed + FIXED - 2);
         int valueAt = HEAD + FIXED + nameBytes;
         if (nameBytes < 0 || valueAt > length) {
-            throw new BufferUnderflowException();
+            throw new IndexOutOfBoundsException();
         }
         PartitionId partition = partition(in.toString(fixed + FIXED, nameBytes, UTF_8));
         return new ItemCopy(
@@ -139,11 +135,9 @@ final class Entries {
         if (known != null) {
             return known;
         }
-        PartitionId partition = new PartitionId(name);
-        if (partitions.size() < MAX_PARTITIONS) {
-            partitions.put(name, partition);
-        }
-        return partition;
+        return partitions.size() < MAX_PARTITIONS
+                ? partitions.computeIfAbsent(name, PartitionId::new)
+                : new PartitionId(name);
     }
 
     /** Sixteen hexadecimal digits. */
@@ -166,36 +160,28 @@ final class Entries {
         return switch (type) {
             case 0 -> null;
             case 1 -> new ItemValue.StringValue(Bytes.wrap(bytes(in, from, length)));
-            case 2 -> hash(ByteBuffer.wrap(bytes(in, from, length)));
+            case 2 -> hash(in.slice(from, length));
             default -> throw new IllegalArgumentException("type " + type);
         };
     }
 
-    private static ItemValue hash(ByteBuffer in) {
-        int count = in.getInt();
+    private static ItemValue hash(ByteBuf in) {
+        int count = in.readInt();
         Map<Bytes, Bytes> fields = new TreeMap<>();
         for (int i = 0; i < count; i++) {
-            Bytes name = Bytes.wrap(bytes(in, in.getInt()));
-            fields.put(name, Bytes.wrap(bytes(in, in.getInt())));
+            Bytes name = readWithLength(in);
+            fields.put(name, readWithLength(in));
         }
         return new ItemValue.HashValue(fields);
     }
 
-    private static byte[] bytes(ByteBuf in, int from, int length) {
-        if (length < 0) {
-            throw new BufferUnderflowException();
-        }
-        byte[] bytes = new byte[length];
-        in.getBytes(from, bytes);
-        return bytes;
+    private static Bytes readWithLength(ByteBuf in) {
+        return Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
     }
 
-    private static byte[] bytes(ByteBuffer in, int length) {
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
+    private static byte[] bytes(ByteBuf in, int from, int length) {
         byte[] bytes = new byte[length];
-        in.get(bytes);
+        in.getBytes(from, bytes);
         return bytes;
     }
 }

@@ -13,6 +13,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class RedisConnection extends ChannelInboundHandlerAdapter implements RedisReplies.Receiver {
 
     private static final int BUFFER_BYTES = 8 << 10;
+    private static final long TIMEOUT_NANOS = RegionalRedis.TIMEOUT.toNanos();
 
     /** The answer to a script's digest by a Redis that has not run the script since its start. */
     private static final String NO_SCRIPT = "error: NOSCRIPT ";
 
     private final EventLoop loop;
-    private final long timeoutNanos;
     private final Queue<Command> pending = new ArrayDeque<>();
     private final RedisReplies replies = new RedisReplies(this);
     private @Nullable Channel channel;
@@ -48,30 +49,30 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     RedisConnection(CacheConfiguration cache, EventLoop loop) {
         this.loop = loop;
-        this.timeoutNanos = RegionalRedis.TIMEOUT.toNanos();
         cache.password()
                 .map(Secret::value)
-                .ifPresent(password -> greet(cache.user()
-                        .map(user -> List.of("AUTH", user, password))
-                        .orElse(List.of("AUTH", password))));
+                .ifPresent(password -> greet(
+                        cache.user().map(user -> words("AUTH", user, password)).orElse(words("AUTH", password))));
         if (cache.database() != 0) {
-            greet(List.of("SELECT", Integer.toString(cache.database())));
+            greet(words("SELECT", Integer.toString(cache.database())));
         }
-        greet(List.of("CLIENT", "SETNAME", "foreshard-sidecar"));
-        var unused = send(List.of("INFO".getBytes(UTF_8), "cluster".getBytes(UTF_8)))
-                .thenAccept(info -> {
-                    if (info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
-                        close("it runs in cluster mode; expected a single server");
-                    }
-                });
+        greet(words("CLIENT", "SETNAME", "foreshard-sidecar"));
+        var unused = send(words("INFO", "cluster")).thenAccept(info -> {
+            if (info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
+                close("it runs in cluster mode; expected a single server");
+            }
+        });
     }
 
-    private void greet(List<String> words) {
-        var unused = send(words.stream().map(word -> word.getBytes(UTF_8)).toList())
-                .exceptionally(failure -> {
-                    close(String.valueOf(failure.getMessage()));
-                    return List.of();
-                });
+    static List<byte[]> words(String... words) {
+        return Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList();
+    }
+
+    private void greet(List<byte[]> words) {
+        var unused = send(words).exceptionally(failure -> {
+            close(String.valueOf(failure.getMessage()));
+            return List.of();
+        });
     }
 
     boolean isClosed() {
@@ -99,7 +100,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         write(command);
         if (!watched) {
             watched = true;
-            watch(timeoutNanos);
+            var unused = loop.schedule(this::watch, TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -120,20 +121,15 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
     }
 
     /** One timer, however many commands there are. */
-    private void watch(long afterNanos) {
-        var unused = loop.schedule(
-                () -> {
-                    long left = receivedAtNanos + timeoutNanos - System.nanoTime();
-                    if (closed || pending.isEmpty()) {
-                        watched = false;
-                    } else if (left > 0) {
-                        watch(left);
-                    } else {
-                        close("no answer within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
-                    }
-                },
-                afterNanos,
-                TimeUnit.NANOSECONDS);
+    private void watch() {
+        long left = receivedAtNanos + TIMEOUT_NANOS - System.nanoTime();
+        if (closed || pending.isEmpty()) {
+            watched = false;
+        } else if (left > 0) {
+            var unused = loop.schedule(this::watch, left, TimeUnit.NANOSECONDS);
+        } else {
+            close("no answer within " + RegionalRedis.TIMEOUT.toMillis() + " ms");
+        }
     }
 
     @Override
@@ -145,7 +141,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         channel = context.channel();
         pending.forEach(this::write);
         flush();
-        keepAlive = loop.scheduleWithFixedDelay(() -> greet(List.of("PING")), 1, 1, TimeUnit.MINUTES);
+        keepAlive = loop.scheduleWithFixedDelay(() -> greet(words("PING")), 1, 1, TimeUnit.MINUTES);
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class RedisRegionalCache implements RegionalCache {
     /** Of the copies in one command: Redis has to take them within the timeout. */
     private static final long BYTES_PER_FILL = 1 << 20;
 
-    private static final byte[] KEYS_PER_PAGE = "1000".getBytes(US_ASCII);
+    private static final String KEYS_PER_PAGE = "1000";
     private static final long PURGE_AGAIN_MILLIS = 500;
 
     private final Entries entries;
@@ -115,7 +115,7 @@ public final class RedisRegionalCache implements RegionalCache {
             return;
         }
         if (waitingBytes.addAndGet(copy.size()) > MAX_WAITING_BYTES) {
-            metrics.dropped();
+            metrics.dropped.increment();
             waitingBytes.addAndGet(-copy.size());
         } else if (!change(new Change.Filling(copy, token))) {
             waitingBytes.addAndGet(-copy.size());
@@ -134,7 +134,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
         boolean queued = changes.offer(change);
         if (!queued) {
-            metrics.dropped();
+            metrics.dropped.increment();
         }
         return queued;
     }
@@ -162,19 +162,14 @@ public final class RedisRegionalCache implements RegionalCache {
     /** Splits them where a command would become too large. */
     static List<List<Change.Filling>> inCommands(List<Change.Filling> all) {
         List<List<Change.Filling>> commands = new ArrayList<>();
-        int from = 0;
         long bytes = 0;
-        for (int i = 0; i < all.size(); i++) {
-            long size = all.get(i).copy().size();
-            if (i > from && bytes + size > BYTES_PER_FILL) {
-                commands.add(all.subList(from, i));
-                from = i;
+        for (Change.Filling one : all) {
+            if (commands.isEmpty() || bytes + one.copy().size() > BYTES_PER_FILL) {
+                commands.add(new ArrayList<>());
                 bytes = 0;
             }
-            bytes += size;
-        }
-        if (from < all.size()) {
-            commands.add(all.subList(from, all.size()));
+            commands.get(commands.size() - 1).add(one);
+            bytes += one.copy().size();
         }
         return commands;
     }
@@ -192,8 +187,10 @@ public final class RedisRegionalCache implements RegionalCache {
             }
         }
         if (!keys.isEmpty()) {
-            List<byte[]> kept = call(RegionalScript.FILL.command(keys, copies));
-            metrics.filled(kept.isEmpty() ? 0 : Integer.parseInt(text(kept.get(0))), keys.size());
+            List<byte[]> reply = call(RegionalScript.FILL.command(keys, copies));
+            int kept = reply.isEmpty() ? 0 : Integer.parseInt(text(reply.get(0)));
+            metrics.fills.increment(kept);
+            metrics.refused.increment(keys.size() - kept);
         }
     }
 
@@ -207,7 +204,7 @@ public final class RedisRegionalCache implements RegionalCache {
             availability.answered();
             return reply;
         } catch (IOException e) {
-            metrics.failed();
+            metrics.failures.increment();
             availability.failed(String.valueOf(e.getMessage()));
             return List.of();
         }
@@ -220,7 +217,7 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void purge(List<String> globs, Predicate<Key> forbidden) {
         if (!purges.offer(new Purge(globs, forbidden))) {
-            metrics.dropped();
+            metrics.dropped.increment();
         }
     }
 
@@ -235,27 +232,27 @@ public final class RedisRegionalCache implements RegionalCache {
                 var unused = timer.schedule(
                         () -> purge(purge.globs(), purge.forbidden()), PURGE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
-                metrics.dropped();
+                metrics.dropped.increment();
             }
         }
     }
 
     /** @return whether all that is forbidden is gone */
     private boolean purge(String glob, Predicate<Key> forbidden) {
-        byte[] pattern = (RegionalRedis.PREFIX + glob).getBytes(UTF_8);
+        String pattern = RegionalRedis.PREFIX + glob;
         String cursor = "0";
         do {
-            List<byte[]> page = call(words("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_PAGE));
+            List<byte[]> page = call(RedisConnection.words("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_PAGE));
             if (page.isEmpty()) {
                 return false;
             }
-            List<byte[]> unlink = new ArrayList<>(words("UNLINK"));
+            List<byte[]> unlink = new ArrayList<>(RedisConnection.words("UNLINK"));
             page.stream().skip(1).filter(name -> forbidden.test(item(name))).forEach(unlink::add);
             if (unlink.size() > 1) {
                 if (call(unlink).isEmpty()) {
                     return false;
                 }
-                metrics.purged(unlink.size() - 1);
+                metrics.purged.increment(unlink.size() - 1);
             }
             cursor = text(page.get(0));
         } while (!cursor.equals("0"));
@@ -264,13 +261,6 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private static Key item(byte[] name) {
         return new Key(Arrays.copyOfRange(name, RegionalRedis.PREFIX.length(), name.length));
-    }
-
-    private static List<byte[]> words(Object... words) {
-        return Arrays.stream(words)
-                .map(word ->
-                        word instanceof byte[] bytes ? bytes : word.toString().getBytes(US_ASCII))
-                .toList();
     }
 
     /** Whether it answers. */

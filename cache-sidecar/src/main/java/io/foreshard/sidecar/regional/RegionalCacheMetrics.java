@@ -7,15 +7,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 /** Counts what the region's cache answered and refused. Thread-safe. */
 final class RegionalCacheMetrics {
 
+    final Counter hits;
+    final Counter misses;
+    final Counter skipped;
+    final Counter failures;
+    final Counter fills;
+    final Counter refused;
+    final Counter dropped;
+    final Counter purged;
     private final MeterRegistry registry;
-    private final Counter hits;
-    private final Counter misses;
-    private final Counter skipped;
-    private final Counter failures;
-    private final Counter fills;
-    private final Counter refused;
-    private final Counter dropped;
-    private final Counter purged;
 
     RegionalCacheMetrics(MeterRegistry registry) {
         this.registry = registry;
@@ -39,31 +39,5 @@ final class RegionalCacheMetrics {
         Gauge.builder("foreshard.regional.cache.up", availability, one -> one.isUp() ? 1 : 0)
                 .description("1 while the region's Redis is available")
                 .register(registry);
-    }
-
-    void read(int found, int missing) {
-        hits.increment(found);
-        misses.increment(missing);
-    }
-
-    void skipped() {
-        skipped.increment();
-    }
-
-    void failed() {
-        failures.increment();
-    }
-
-    void filled(int kept, int asked) {
-        fills.increment(kept);
-        refused.increment(asked - kept);
-    }
-
-    void dropped() {
-        dropped.increment();
-    }
-
-    void purged(int keys) {
-        purged.increment(keys);
     }
 }

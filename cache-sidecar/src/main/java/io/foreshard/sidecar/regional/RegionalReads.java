@@ -81,7 +81,7 @@ final class RegionalReads {
             read.joined = running.joined;
             running.joined = read;
         } else if (!availability.isUp() || pending >= MAX_PENDING) {
-            metrics.skipped();
+            metrics.skipped.increment();
             then.accept(Found.NOTHING);
         } else {
             recent[place] = read;
@@ -109,12 +109,8 @@ final class RegionalReads {
 
     /** Opened when it is needed, and again after a failure. */
     RedisConnection connection() {
-        RedisConnection current = connection;
-        if (current == null || current.isClosed()) {
-            current = redis.open(loop);
-            connection = current;
-        }
-        return current;
+        connection = redis.usable(connection, loop);
+        return connection;
     }
 
     private final class Mget implements RedisConnection.Command {
@@ -163,7 +159,8 @@ final class RegionalReads {
                 return;
             }
             availability.answered();
-            metrics.read(hits, reads.length - hits);
+            metrics.hits.increment(hits);
+            metrics.misses.increment(reads.length - hits);
             if (!missing.isEmpty()) {
                 leaveMarkers(to, missing);
             }
@@ -193,7 +190,7 @@ final class RegionalReads {
     /** A connection that breaks is one failure, however many commands it had. */
     private void failed(RedisConnection on, String failure) {
         if (on != broken) {
-            metrics.failed();
+            metrics.failures.increment();
             availability.failed(failure);
         }
         if (on.isClosed()) {
@@ -203,7 +200,7 @@ final class RegionalReads {
 
     private void skip(List<Read> reads) {
         for (Read read : reads) {
-            metrics.skipped();
+            metrics.skipped.increment();
             finish(read, Found.NOTHING);
         }
     }

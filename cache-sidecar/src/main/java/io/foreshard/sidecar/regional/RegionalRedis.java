@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.Endpoint;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.tls.ClientTls;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
@@ -23,6 +24,7 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -56,10 +58,7 @@ final class RegionalRedis implements AutoCloseable {
 
     /** The key of an item as Redis has it. */
     static byte[] name(Key key) {
-        byte[] name = new byte[PREFIX_BYTES.length + key.bytes().length];
-        System.arraycopy(PREFIX_BYTES, 0, name, 0, PREFIX_BYTES.length);
-        System.arraycopy(key.bytes(), 0, name, PREFIX_BYTES.length, key.bytes().length);
-        return name;
+        return Bytes.wrap(PREFIX_BYTES).concat(Bytes.wrap(key.bytes())).array();
     }
 
     /** The same as an argument, without an array for it. */
@@ -75,39 +74,30 @@ final class RegionalRedis implements AutoCloseable {
      * @throws IOException if Redis does not answer, or with an error
      */
     List<byte[]> call(List<byte[]> words) throws IOException {
-        CompletableFuture<List<byte[]>> answer = new CompletableFuture<>();
         try {
-            loop.execute(() -> {
-                var unused = shared().send(words).whenComplete((values, failure) -> {
-                    if (failure == null) {
-                        answer.complete(values);
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
-            });
-            return answer.get();
-        } catch (RejectedExecutionException e) {
-            throw new IOException("this process is stopping", e);
+            return CompletableFuture.completedFuture(words)
+                    .thenComposeAsync(this::sendShared, loop)
+                    .get();
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause() == null ? "" : e.getCause().getMessage(), e);
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            boolean stopping = cause instanceof RejectedExecutionException;
+            throw new IOException(stopping ? "this process is stopping" : cause.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this process is stopping");
         }
     }
 
-    private RedisConnection shared() {
-        RedisConnection current = shared;
-        if (current == null || current.isClosed()) {
-            current = open(loop);
-            shared = current;
-        }
-        return current;
+    private CompletableFuture<List<byte[]>> sendShared(List<byte[]> words) {
+        shared = usable(shared, loop);
+        return shared.send(words);
     }
 
-    /** A new connection, which takes commands before it is there. */
-    RedisConnection open(EventLoop on) {
+    /** The current connection while it is open; else a new one, which takes commands before it is there. */
+    RedisConnection usable(@Nullable RedisConnection current, EventLoop on) {
+        if (current != null && !current.isClosed()) {
+            return current;
+        }
         RedisConnection connection = new RedisConnection(cache, on);
         var unused = CompletableFuture.runAsync(() -> connect(on, connection)); // looking up an address may block
         return connection;

@@ -37,10 +37,7 @@ enum RegionalScript {
 
     /** The command that runs it by its digest. Redis may not have the script: see {@link #withText}. */
     List<byte[]> command(List<byte[]> keys, List<byte[]> arguments) {
-        List<byte[]> words = new ArrayList<>(3 + keys.size() + arguments.size());
-        words.add("EVALSHA".getBytes(US_ASCII));
-        words.add(digest.getBytes(US_ASCII));
-        words.add(Integer.toString(keys.size()).getBytes(US_ASCII));
+        List<byte[]> words = new ArrayList<>(RedisConnection.words("EVALSHA", digest, Integer.toString(keys.size())));
         words.addAll(keys);
         words.addAll(arguments);
         return words;
