@@ -98,7 +98,7 @@ final class DataPlane implements AutoCloseable {
         reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, on.shadows(), homes, on.clock());
         CommandRunner runner = new CommandRunner(
                 reads,
-                new WritePath(caches, on.shadows(), homes, on.clock()),
+                new WritePath(local, on.regional(), on.shadows(), homes, on.clock()),
                 homes,
                 on.log(),
                 on.clock(),

@@ -118,17 +118,11 @@ final class HomeConnection implements AutoCloseable {
     }
 
     private void readGroups(List<List<HomeRequest.Read>> groups) {
-        List<HomeRequest.Read> batch = new ArrayList<>();
-        for (List<HomeRequest.Read> group : groups) {
-            for (HomeRequest.Read read : group) {
-                batch.add(read);
-                if (batch.size() == READS_PER_CALL) {
-                    readBatch(batch);
-                    batch = new ArrayList<>();
-                }
-            }
+        List<HomeRequest.Read> all = new ArrayList<>();
+        groups.forEach(all::addAll);
+        for (int from = 0; from < all.size(); from += READS_PER_CALL) {
+            readBatch(all.subList(from, Math.min(all.size(), from + READS_PER_CALL)));
         }
-        readBatch(batch);
     }
 
     private void readBatch(List<HomeRequest.Read> candidates) {
@@ -184,7 +178,7 @@ final class HomeConnection implements AutoCloseable {
             }
         } catch (StoreException e) {
             warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
-            batch.forEach(HomeRequest::failedWithOthers);
+            batch.forEach(write -> write.failedCalls++);
             batch.forEach(write -> homes.onFailure(write, e));
         } catch (RuntimeException e) {
             batch.forEach(write -> homes.onDefect(write, e));

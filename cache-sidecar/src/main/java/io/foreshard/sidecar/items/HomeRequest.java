@@ -6,6 +6,7 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,6 @@ abstract class HomeRequest<R> {
     private long askedNanos;
     private long answeredNanos;
     private int attempts;
-    private boolean unanswered;
-    private int failures;
 
     /** A strict read. */
     static final class Read extends HomeRequest<ItemCopy> {
@@ -47,6 +46,12 @@ abstract class HomeRequest<R> {
         private final boolean prompt;
         private int done;
 
+        /** An attempt had no answer: it may have been done, whatever a later one returns. */
+        boolean unanswered;
+
+        /** Calls that failed with it among their writes. */
+        int failedCalls;
+
         /** @param prompt whether its client waits for nothing else: it is not held up by pipelines of others */
         Write(Key key, List<Step> steps, boolean prompt) {
             super(key);
@@ -61,6 +66,11 @@ abstract class HomeRequest<R> {
 
         boolean isPrompt() {
             return prompt;
+        }
+
+        /** Whether it is repeated alone: perhaps the others failed because of it, and once may be chance. */
+        boolean goesAlone() {
+            return failedCalls > 1;
         }
 
         /** Those without an answer yet. */
@@ -133,29 +143,7 @@ abstract class HomeRequest<R> {
 
     /** Set before the request is handed to a home. */
     Home home() {
-        Home known = home;
-        if (known == null) {
-            throw new IllegalStateException("a request to no home");
-        }
-        return known;
-    }
-
-    /** An attempt had no answer: it may have been done, whatever a later one returns. */
-    void leaveUnanswered() {
-        unanswered = true;
-    }
-
-    boolean isUnanswered() {
-        return unanswered;
-    }
-
-    void failedWithOthers() {
-        failures++;
-    }
-
-    /** Whether it is repeated alone: perhaps the others failed because of it, and once may be chance. */
-    boolean goesAlone() {
-        return failures > 1;
+        return Objects.requireNonNull(home, "a request to no home");
     }
 
     int nextAttempt() {

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
@@ -201,7 +202,7 @@ public final class Homes implements AutoCloseable {
     /** A write that may have been done is never reported as failed, and a read never as unknown. */
     void giveUp(HomeRequest<?> request, Routing.Reason reason, String why) {
         Routing.Reason reported = reason;
-        if (request instanceof HomeRequest.Write && request.isUnanswered()) {
+        if (request instanceof HomeRequest.Write write && write.unanswered) {
             reported = Routing.Reason.UNKNOWN;
         } else if (request instanceof HomeRequest.Read && reason == Routing.Reason.UNKNOWN) {
             reported = Routing.Reason.UNREACHABLE;
@@ -225,21 +226,11 @@ public final class Homes implements AutoCloseable {
     /** @param asOfMillis clock time before the home was asked */
     void onRead(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
         if (outcome instanceof ReadOutcome.Answered answered) {
-            read.result().complete(copyOf(read, answered, asOfMillis));
+            Watermark watermark = watermarks.of(read.home().partition(), read.key());
+            read.result().complete(ItemCopy.of(read.key(), answered, read.home(), asOfMillis, watermark));
         } else if (outcome instanceof ReadOutcome.Refused refused) {
             onRefusal(read, refused.refusal());
         }
-    }
-
-    private ItemCopy copyOf(HomeRequest.Read read, ReadOutcome.Answered answered, long asOfMillis) {
-        return new ItemCopy(
-                read.key(),
-                answered.value().orElse(null),
-                read.home(),
-                answered.version(),
-                answered.expiresAtMillis().orElse(ItemCopy.NEVER),
-                asOfMillis,
-                watermarks.of(read.home().partition(), read.key()));
     }
 
     /** @param outcomes of its remaining writes; after the first that was not accepted nothing was done */
@@ -263,8 +254,8 @@ public final class Homes implements AutoCloseable {
     }
 
     void onFailure(HomeRequest<?> request, StoreException failure) {
-        if (failure.code().mayHaveHappened()) {
-            request.leaveUnanswered();
+        if (request instanceof HomeRequest.Write write && failure.code().mayHaveHappened()) {
+            write.unanswered = true;
         }
         int attempt = request.nextAttempt();
         take(request, routing.afterFailure(failure.code(), attempt, request.elapsedMillis()));

@@ -5,6 +5,7 @@ import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.ReadOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,12 @@ public record ItemCopy(
             long asOfMillis,
             Watermark watermark) {
         this(key, value, home, version, expiresAtMillis, asOfMillis, watermark, NEVER, Origin.REQUESTED);
+    }
+
+    /** What a store answered. */
+    static ItemCopy of(Key key, ReadOutcome.Answered read, Home home, long asOfMillis, Watermark watermark) {
+        long expiry = read.expiresAtMillis().orElse(NEVER);
+        return new ItemCopy(key, read.value().orElse(null), home, read.version(), expiry, asOfMillis, watermark);
     }
 
     /** The same copy, to be dropped by caches at another time. */

@@ -5,9 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -23,8 +20,6 @@ public final class Lane<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
     private final Deque<T> queue = new ArrayDeque<>();
-    private final Lock lock = new ReentrantLock();
-    private final Condition arrived = lock.newCondition();
     private final int capacity;
     private final long maxBatch;
     private final ToLongFunction<T> size;
@@ -52,27 +47,17 @@ public final class Lane<T> implements AutoCloseable {
     }
 
     /** @return false if the queue is full */
-    public boolean offer(T piece) {
-        lock.lock();
-        try {
-            if (closed || queue.size() >= capacity) {
-                return false;
-            }
-            queue.add(piece);
-            arrived.signal();
-            return true;
-        } finally {
-            lock.unlock();
+    public synchronized boolean offer(T piece) {
+        if (closed || queue.size() >= capacity) {
+            return false;
         }
+        queue.add(piece);
+        notify();
+        return true;
     }
 
-    public int depth() {
-        lock.lock();
-        try {
-            return queue.size();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized int depth() {
+        return queue.size();
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // an optimization: larger batches on few cores
@@ -96,30 +81,21 @@ public final class Lane<T> implements AutoCloseable {
         }
     }
 
-    private T takeFirst() throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            while (queue.isEmpty()) {
-                arrived.await();
-            }
-            return queue.remove();
-        } finally {
-            lock.unlock();
+    private synchronized T takeFirst() throws InterruptedException {
+        while (queue.isEmpty()) {
+            wait();
         }
+        return queue.remove();
     }
 
-    private void takeMore(List<T> batch) {
+    private synchronized void takeMore(List<T> batch) {
         long taken = size.applyAsLong(batch.get(0));
-        lock.lock();
-        try {
-            T next = queue.peek();
-            while (next != null && taken + size.applyAsLong(next) <= maxBatch) {
-                taken += size.applyAsLong(next);
-                batch.add(queue.remove());
-                next = queue.peek();
+        while (!queue.isEmpty()) {
+            taken += size.applyAsLong(queue.element());
+            if (taken > maxBatch) {
+                return;
             }
-        } finally {
-            lock.unlock();
+            batch.add(queue.remove());
         }
     }
 

@@ -38,7 +38,7 @@ public final class ReadPath {
     private final Homes homes;
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
-    private volatile MissListener listener = MissListener.NONE;
+    private volatile MissListener listener = new MissListener() {};
 
     /** The caches, nearest first. */
     public record Caches(LocalCache local, RegionalCache regional) {}
@@ -46,19 +46,11 @@ public final class ReadPath {
     /** Is notified of clients that wait for a home. Called on any thread; must not block. */
     public interface MissListener {
 
-        MissListener NONE = new MissListener() {
-            @Override
-            public void missed(List<Key> keys) {}
-
-            @Override
-            public void joined(Key key) {}
-        };
-
         /** A request found none of these keys in the caches. */
-        void missed(List<Key> keys);
+        default void missed(List<Key> keys) {}
 
         /** A request waited for a prefetch of this key, which has come. */
-        void joined(Key key);
+        default void joined(Key key) {}
     }
 
     /** @param timeToLive of requested copies in caches, clock time */
@@ -118,8 +110,12 @@ public final class ReadPath {
     /** The first source by itself: a valid copy in this process, or null. */
     public @Nullable ItemCopy cached(Key key, long nowMillis) {
         ItemCopy copy = local.get(key);
-        boolean valid = copy != null && isValid(copy, nowMillis);
-        return valid && (shadows.isEmpty() || shadows.of(key).isEmpty()) ? copy : null;
+        return copy != null && mayAnswer(copy, nowMillis) ? copy : null;
+    }
+
+    private boolean mayAnswer(ItemCopy held, long nowMillis) {
+        return isValid(held, nowMillis)
+                && (shadows.isEmpty() || shadows.of(held.key()).isEmpty());
     }
 
     private boolean isValid(ItemCopy copy, long nowMillis) {
@@ -128,12 +124,16 @@ public final class ReadPath {
                 && copy.isAsYoungAs(staleness.oldestMillis(nowMillis));
     }
 
+    /** Without a copy the clock is not read. */
     private void askLocalCache(List<Lookup> lookups) {
-        long now = clock.millis();
+        long now = 0;
         for (Lookup lookup : lookups) {
-            ItemCopy copy = cached(lookup.key, now);
+            ItemCopy copy = local.get(lookup.key);
             if (copy != null) {
-                answer(lookup, copy, Tier.LOCAL_CACHE);
+                now = now == 0 ? clock.millis() : now;
+                if (mayAnswer(copy, now)) {
+                    answer(lookup, copy, Tier.LOCAL_CACHE);
+                }
             }
         }
     }
@@ -180,7 +180,7 @@ public final class ReadPath {
         for (Lookup lookup : lookups) {
             Consumer<Found> then = found -> {
                 lookup.found = found;
-                if (pending.decrementAndGet() == 0) {
+                if (lookups.size() == 1 || pending.decrementAndGet() == 0) { // one key needs no atomic step
                     takeFromRegion(lookups);
                 }
             };

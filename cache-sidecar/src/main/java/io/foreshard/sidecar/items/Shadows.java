@@ -14,11 +14,13 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,6 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
 
     private final Map<Key, Open> open = new ConcurrentHashMap<>();
     private final Map<PartitionId, Lane<Wanted>> lanes = new HashMap<>();
-    private final Map<PartitionId, PartitionStore> stores;
     private final HomeMap map;
     private final Predicate<Key> allowed;
     private final Counter answered;
@@ -55,7 +56,7 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         }
     }
 
-    private record Wanted(Key key, Open shadow, long homeEpoch, CompletableFuture<Optional<ItemCopy>> answer) {}
+    private record Wanted(Key key, Open shadow, Home home, CompletableFuture<Optional<ItemCopy>> answer) {}
 
     /**
      * @param stores of this region
@@ -63,7 +64,6 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
      */
     public Shadows(
             Map<PartitionId, PartitionStore> stores, HomeMap map, Predicate<Key> allowed, MeterRegistry registry) {
-        this.stores = Map.copyOf(stores);
         this.map = map;
         this.allowed = allowed;
         this.answered = reads("answered", registry);
@@ -71,9 +71,10 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         Gauge.builder("foreshard.shadow.open", open, Map::size)
                 .description("Items whose shadow in this region may answer reads")
                 .register(registry);
-        stores.keySet()
-                .forEach(id -> lanes.put(
-                        id, new Lane<>("shadow-" + id, READERS, QUEUED, READS_AT_ONCE, all -> all.forEach(this::ask))));
+        stores.forEach((id, store) -> {
+            Consumer<List<Wanted>> work = all -> all.forEach(wanted -> ask(store, wanted));
+            lanes.put(id, new Lane<>("shadow-" + id, READERS, QUEUED, READS_AT_ONCE, work));
+        });
     }
 
     private static Counter reads(String outcome, MeterRegistry registry) {
@@ -106,7 +107,7 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
                 open.remove(key, shadow); // the item has moved
                 return CompletableFuture.completedFuture(Optional.<ItemCopy>empty());
             }
-            return enqueue(new Wanted(key, shadow, home.epoch(), new CompletableFuture<>()))
+            return enqueue(new Wanted(key, shadow, home, new CompletableFuture<>()))
                     .thenApply(found -> found.filter(copy -> copy.isAsYoungAs(oldestMillis)));
         });
     }
@@ -135,13 +136,10 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         return wanted.answer();
     }
 
-    private void ask(Wanted wanted) {
+    private void ask(PartitionStore store, Wanted wanted) {
         try {
-            PartitionStore store = stores.get(wanted.shadow().target());
-            Optional<ItemCopy> found = store == null
-                    ? Optional.empty()
-                    : copyOf(wanted, store.readShadow(wanted.key().item()));
-            wanted.answer().complete(found);
+            ReadOutcome outcome = store.readShadow(wanted.key().item());
+            wanted.answer().complete(copyOf(wanted, outcome));
         } catch (StoreException e) {
             LOG.debug("a shadow could not be read: {}", e.getMessage());
             wanted.answer().complete(Optional.empty());
@@ -159,14 +157,8 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
             return Optional.empty();
         }
         answered.increment();
-        return Optional.of(new ItemCopy(
-                wanted.key(),
-                read.value().orElse(null),
-                new Home(wanted.shadow().source(), wanted.homeEpoch()),
-                read.version(),
-                read.expiresAtMillis().orElse(ItemCopy.NEVER),
-                read.asOfMillis().getAsLong(),
-                Watermark.NONE));
+        long asOfMillis = read.asOfMillis().getAsLong();
+        return Optional.of(ItemCopy.of(wanted.key(), read, wanted.home(), asOfMillis, Watermark.NONE));
     }
 
     @Override
@@ -181,7 +173,7 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         PartitionId target = new PartitionId(event.getTargetPartition());
         if (event.getState() != MigrationState.SHADOWING) {
             open.computeIfPresent(key, (k, known) -> known.epoch() <= event.getEpoch() ? null : known);
-        } else if (stores.containsKey(target) && open.size() < MAX_OPEN) {
+        } else if (lanes.containsKey(target) && open.size() < MAX_OPEN) {
             open.put(key, new Open(new PartitionId(event.getSourcePartition()), target, event.getEpoch()));
         }
     }

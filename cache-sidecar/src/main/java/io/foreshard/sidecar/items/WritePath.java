@@ -9,21 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * Every write goes to the item's home. Before it is answered, all older copies are dropped from the caches, so that the connection reads
  * what it wrote. Thread-safe; nothing blocks; results fail with {@link HomeException}.
  */
-public final class WritePath {
-
-    private final LocalCache local;
-    private final RegionalCache regional;
-    private final Shadows shadows;
-    private final Homes homes;
-    private final InstantSource clock;
-
-    public WritePath(ReadPath.Caches caches, Shadows shadows, Homes homes, InstantSource clock) {
-        this.local = caches.local();
-        this.regional = caches.regional();
-        this.shadows = shadows;
-        this.homes = homes;
-        this.clock = clock;
-    }
+public record WritePath(LocalCache local, RegionalCache regional, Shadows shadows, Homes homes, InstantSource clock) {
 
     /** One change of one key. */
     public record Change(Key key, Mutation mutation) {}

@@ -83,15 +83,12 @@ public final class WriteSequence {
             waiting.remove(key);
             return List.of();
         }
-        List<HomeRequest.Step> steps = new ArrayList<>();
         HomeRequest.Step last = behind.remove();
+        List<HomeRequest.Step> steps = new ArrayList<>(List.of(last));
         long size = last.size();
-        steps.add(last);
-        for (HomeRequest.Step next = behind.peek();
-                next != null
-                        && size + next.size() <= MAX_BATCH_BYTES
-                        && Repetition.isSafe(last.mutation(), next.mutation());
-                next = behind.peek()) {
+        while (!behind.isEmpty()
+                && size + behind.element().size() <= MAX_BATCH_BYTES
+                && Repetition.isSafe(last.mutation(), behind.element().mutation())) {
             last = behind.remove();
             size += last.size();
             steps.add(last);

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.regional;
 
-
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
