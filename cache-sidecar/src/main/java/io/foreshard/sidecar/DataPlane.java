@@ -96,13 +96,9 @@ final class DataPlane implements AutoCloseable {
         homes = new Homes(on.stores(), on.map(), homeSettings(settings, on), on.watermarks(), on.timer(), on.clock());
         ReadPath.Caches caches = new ReadPath.Caches(local, on.regional());
         reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, on.shadows(), homes, on.clock());
+        WritePath writes = new WritePath(local, on.regional(), on.shadows(), homes, on.clock());
         CommandRunner runner = new CommandRunner(
-                reads,
-                new WritePath(local, on.regional(), on.shadows(), homes, on.clock()),
-                homes,
-                on.log(),
-                on.clock(),
-                settings.limits().outputBufferBytes());
+                reads, writes, on.log(), on.clock(), settings.limits().outputBufferBytes());
         listings = new Listings(on.stores(), homes::isDown);
         SlowLog slowLog = new SlowLog(settings.slowLog(), on.clock());
         directory = new HomeCommands(

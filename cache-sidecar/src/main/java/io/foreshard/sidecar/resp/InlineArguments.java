@@ -3,7 +3,6 @@ package io.foreshard.sidecar.resp;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Splits an inline command as Redis does: white space separates, double quotes know {@code \n \r \t \b \a \xHH} and take any other
@@ -12,55 +11,50 @@ import org.jspecify.annotations.Nullable;
 final class InlineArguments {
 
     private final byte[] line;
-    private final int length;
     private int at;
 
-    private InlineArguments(byte[] line, int length) {
+    private InlineArguments(byte[] line) {
         this.line = line;
-        this.length = length;
     }
 
-    /** The arguments, or null if a quote is not closed where it must be. */
-    static byte @Nullable [][] split(byte[] line, int length) {
-        InlineArguments scanner = new InlineArguments(line, length);
+    /** @throws ProtocolException if a quote is not closed where it must be */
+    static byte[][] split(byte[] line) throws ProtocolException {
+        InlineArguments scanner = new InlineArguments(line);
         List<byte[]> arguments = new ArrayList<>();
         while (scanner.skipSpace()) {
-            byte[] argument = scanner.argument();
-            if (argument == null) {
-                return null;
-            }
-            arguments.add(argument);
+            arguments.add(scanner.argument());
         }
         return arguments.toArray(new byte[0][]);
     }
 
     private boolean skipSpace() {
-        while (at < length && isSpace(line[at])) {
+        while (at < line.length && isSpace(line[at])) {
             at++;
         }
-        return at < length;
+        return at < line.length;
     }
 
-    private byte @Nullable [] argument() {
+    private byte[] argument() throws ProtocolException {
         ByteArrayOutputStream argument = new ByteArrayOutputStream();
-        while (at < length && !isSpace(line[at])) {
+        while (at < line.length && !isSpace(line[at])) {
             byte c = line[at++];
-            if (c == '"' || c == '\'') {
-                return quoted(c, argument) ? argument.toByteArray() : null;
+            if (c != '"' && c != '\'') {
+                argument.write(c);
+            } else if (!quoted(c, argument)) {
+                throw RequestParser.broken("unbalanced quotes in request");
             }
-            argument.write(c);
         }
         return argument.toByteArray();
     }
 
     /** The rest of an argument after its opening quote. @return whether it was closed, and by the end of the argument */
     private boolean quoted(byte quote, ByteArrayOutputStream argument) {
-        while (at < length) {
+        while (at < line.length) {
             byte c = line[at++];
             if (c == quote) {
-                return at == length || isSpace(line[at]);
+                return at == line.length || isSpace(line[at]);
             }
-            argument.write(c == '\\' && at < length ? escaped(quote) : c);
+            argument.write(c == '\\' && at < line.length ? escaped(quote) : c);
         }
         return false;
     }
@@ -74,8 +68,8 @@ final class InlineArguments {
             at++;
             return next;
         }
-        int high = at + 2 < length ? Character.digit(line[at + 1], 16) : -1;
-        int low = at + 2 < length ? Character.digit(line[at + 2], 16) : -1;
+        int high = at + 2 < line.length ? Character.digit(line[at + 1], 16) : -1;
+        int low = at + 2 < line.length ? Character.digit(line[at + 2], 16) : -1;
         if (next == 'x' && high >= 0 && low >= 0) {
             at += 3;
             return high * 16 + low;

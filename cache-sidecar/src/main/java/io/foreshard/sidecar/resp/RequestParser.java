@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestParser {
 
-    /** The name in every complete GET, to be recognized without reading its characters. */
     /** Of an argument in memory, besides its content. */
     private static final long ARGUMENT_OVERHEAD_BYTES = 24;
 
+    /** The name in every complete GET, to be recognized without reading its characters. */
     private static final byte[] GET = {'g', 'e', 't'};
 
     private static final int NO_LENGTH = -1;
@@ -138,10 +138,7 @@ public final class RequestParser {
         }
         long count = number(in, in.readerIndex() + 1, end, "invalid multibulk length");
         if (count > limits.arguments()) {
-            throw broken(
-                    limits.equals(RequestLimits.UNAUTHENTICATED)
-                            ? "unauthenticated multibulk length"
-                            : "invalid multibulk length");
+            throw beyondLimits("multibulk length");
         }
         in.readerIndex(end + 2);
         if (count <= 0) {
@@ -187,10 +184,7 @@ public final class RequestParser {
         long length = number(in, in.readerIndex() + 1, end, "invalid bulk length");
         requestBytes += length;
         if (length < 0 || length > limits.bulkBytes() || requestBytes > limits.requestBytes()) {
-            throw broken(
-                    limits.equals(RequestLimits.UNAUTHENTICATED)
-                            ? "unauthenticated bulk length"
-                            : "invalid bulk length");
+            throw beyondLimits("bulk length");
         }
         in.readerIndex(end + 2);
         bulkLength = (int) length;
@@ -205,11 +199,7 @@ public final class RequestParser {
         byte[] line = new byte[end - in.readerIndex()];
         in.readBytes(line);
         in.skipBytes(1);
-        int length = line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
-        byte[][] request = InlineArguments.split(line, length);
-        if (request == null) {
-            throw broken("unbalanced quotes in request");
-        }
+        byte[][] request = InlineArguments.split(line); // a CR at its end is white space
         if (request.length > limits.arguments()) {
             throw broken("too big inline request");
         }
@@ -252,7 +242,11 @@ public final class RequestParser {
         return negative ? -value : value;
     }
 
-    private static ProtocolException broken(String what) {
+    private ProtocolException beyondLimits(String what) {
+        return broken((limits.equals(RequestLimits.UNAUTHENTICATED) ? "unauthenticated " : "invalid ") + what);
+    }
+
+    static ProtocolException broken(String what) {
         return new ProtocolException("Protocol error: " + what);
     }
 }

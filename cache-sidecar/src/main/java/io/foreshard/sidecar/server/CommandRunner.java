@@ -3,7 +3,6 @@ package io.foreshard.sidecar.server;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.HomeException;
-import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Served;
@@ -28,16 +27,13 @@ public final class CommandRunner {
 
     private final ReadPath reads;
     private final WritePath writes;
-    private final Homes homes;
     private final RequestLog log;
     private final InstantSource clock;
     private final long maxReplyBytes;
 
-    public CommandRunner(
-            ReadPath reads, WritePath writes, Homes homes, RequestLog log, InstantSource clock, long maxReplyBytes) {
+    public CommandRunner(ReadPath reads, WritePath writes, RequestLog log, InstantSource clock, long maxReplyBytes) {
         this.reads = reads;
         this.writes = writes;
-        this.homes = homes;
         this.log = log;
         this.clock = clock;
         this.maxReplyBytes = maxReplyBytes;
@@ -107,25 +103,21 @@ public final class CommandRunner {
         List<CompletableFuture<Written>> results = writes.write(plan.changes(), sequence);
         var unused = all(results).whenComplete((done, failure) -> {
             long nanos = System.nanoTime() - startedNanos;
+            List<Mutation.Reply> replies = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
                 if (!results.get(i).isCompletedExceptionally()) {
-                    log(plan.changes().get(i).mutation(), results.get(i).join(), nanos);
+                    Written written = results.get(i).join();
+                    log(plan.changes().get(i).mutation(), written, nanos);
+                    replies.add(written.reply());
                 }
             }
-            receiver.reply(
-                    failure != null
-                            ? failed(failure)
-                            : plan.answer()
-                                    .of(results.stream()
-                                            .map(result -> result.join().reply())
-                                            .toList()),
-                    null);
+            receiver.reply(failure == null ? plan.answer().of(replies) : failed(failure), null);
         });
     }
 
     private void log(Mutation mutation, Written written, long nanos) {
         long bytes = mutation instanceof Mutation.Put put ? put.value().size() : 0;
-        Tier tier = homes.tierOf(written.home().partition());
+        Tier tier = writes.homes().tierOf(written.home().partition());
         log.written(written.key(), tier, bytes, nanos);
     }
 

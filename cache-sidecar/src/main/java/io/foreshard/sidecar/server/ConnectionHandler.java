@@ -13,6 +13,7 @@ import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.resp.RequestParser;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -43,6 +44,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private final RespServer.Services services;
     private final Shared shared;
+    private final Channel channel;
     private final Session session;
     private final RequestParser parser;
     private final Pipeline pipeline;
@@ -58,15 +60,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean received;
     private long unfinished;
 
-    ConnectionHandler(Shared shared, Session session) {
+    ConnectionHandler(Shared shared, Channel channel, Session session) {
         this.services = shared.services();
         this.shared = shared;
+        this.channel = channel;
         this.session = session;
         this.authenticated = session.user().isPresent();
         this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
         this.pipeline = new Pipeline(shared.pipelineDepth());
         this.writes = services.runner().newSequence();
-        this.outbox = new Outbox(session, services.log(), services.slowLog(), services.clock());
+        this.outbox = new Outbox(channel, session, services.log(), services.slowLog(), services.clock());
     }
 
     @Override
@@ -77,47 +80,46 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         received = true;
-        in = in == null ? arrived : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), in, arrived);
-        work(context);
+        in = in == null ? arrived : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), in, arrived);
+        work();
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        outbox.flush(context);
+        outbox.flush();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (context.channel().isWritable()) {
-            drain(context);
-            outbox.flush(context);
+        if (channel.isWritable()) {
+            drain();
+            outbox.flush();
         }
     }
 
     /** Starts as many commands as may be started now; one clock serves all that have arrived together. */
-    private void work(ChannelHandlerContext context) {
+    private void work() {
         if (in != null) {
             long nowMillis = services.clock().millis();
             long nowNanos = System.nanoTime();
             CacheHits hits = CacheHits.begin(services.log(), nowMillis);
             try {
-                while (mayContinue(context) && startNext(context, hits, nowMillis, nowNanos)) {}
+                while (mayContinue() && startNext(hits, nowMillis, nowNanos)) {}
                 hits.log();
             } catch (ProtocolException e) {
                 hits.log();
-                end(context, new Reply.Failure("ERR " + e.getMessage()));
+                end(new Reply.Failure("ERR " + e.getMessage()));
             }
             if (in != null && !in.isReadable()) {
                 in.release();
                 in = null;
             }
-            account(context);
+            account();
         }
-        readOn(context);
+        readOn();
     }
 
-    private boolean startNext(ChannelHandlerContext context, CacheHits hits, long nowMillis, long nowNanos)
-            throws ProtocolException {
+    private boolean startNext(CacheHits hits, long nowMillis, long nowNanos) throws ProtocolException {
         byte[][] request = in == null ? null : parser.next(in);
         if (request == null) {
             return false;
@@ -128,15 +130,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             parser.limit(shared.limits());
         }
         String command = services.commands().nameOf(request);
-        if (!answerFromCache(context, command, plan, hits, nowMillis, nowNanos)) {
-            start(context, new Slot(command, request, plan, session, nowNanos));
+        if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
+            start(new Slot(command, request, plan, session, nowNanos));
         }
         return true;
     }
 
     /** The first step of the read path. Most reads end with it, so they are answered here unless something is ahead of them. */
-    private boolean answerFromCache(
-            ChannelHandlerContext context, String command, Plan plan, CacheHits hits, long nowMillis, long nowNanos) {
+    private boolean answerFromCache(String command, Plan plan, CacheHits hits, long nowMillis, long nowNanos) {
         if (!(plan instanceof Plan.Read read)
                 || read.keys().size() > 1
                 || session.isStrict()
@@ -152,129 +153,124 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (reply instanceof Reply.Failure) {
             return false;
         }
-        outbox.write(context, reply);
+        outbox.write(reply);
         hits.add(command, copy, Tier.LOCAL_CACHE, nowNanos);
         return true;
     }
 
-    private void start(ChannelHandlerContext context, Slot slot) {
+    private void start(Slot slot) {
         if (!pipeline.mayAdd(slot.plan)) {
             waiting = slot;
         } else if (slot.plan instanceof Plan.Disconnect) {
-            disconnect(context);
+            disconnect();
         } else if (slot.plan instanceof Plan.Answer answer) {
             ending |= answer.last();
             slot.reply = answer.reply();
             if (pipeline.isEmpty()) {
-                outbox.write(context, slot, System.nanoTime());
+                outbox.write(slot, System.nanoTime());
             } else {
                 pipeline.add(slot);
             }
         } else {
             pipeline.add(slot);
-            startReady(context);
+            startReady();
         }
     }
 
     /** A command that is done immediately may let others start: they come next in this loop, not within it. */
-    private void startReady(ChannelHandlerContext context) {
+    private void startReady() {
         if (starting) {
             return;
         }
         starting = true;
         try {
             for (Slot next = pipeline.pollReady(); next != null; next = pipeline.pollReady()) {
-                carryOut(context, next);
+                carryOut(next);
             }
         } finally {
             starting = false;
         }
     }
 
-    private void carryOut(ChannelHandlerContext context, Slot slot) {
+    private void carryOut(Slot slot) {
         services.runner().run(slot, writes, (reply, hit) -> {
-            if (context.executor().inEventLoop()) {
-                complete(context, slot, reply, hit);
+            if (channel.eventLoop().inEventLoop()) {
+                complete(slot, reply, hit);
             } else {
-                context.executor().execute(() -> complete(context, slot, reply, hit));
+                channel.eventLoop().execute(() -> complete(slot, reply, hit));
             }
         });
     }
 
     /** Replies that come in the same turn of the event loop are written together. */
-    private void complete(ChannelHandlerContext context, Slot slot, Reply reply, @Nullable Served hit) {
+    private void complete(Slot slot, Reply reply, @Nullable Served hit) {
         slot.reply = reply;
         slot.hit = hit;
         pipeline.completed(slot);
-        startReady(context);
+        startReady();
         if (!settling) {
             settling = true;
-            context.executor().execute(() -> {
+            channel.eventLoop().execute(() -> {
                 settling = false;
-                if (context.channel().isActive()) {
-                    drain(context);
-                    outbox.flush(context);
+                if (channel.isActive()) {
+                    drain();
+                    outbox.flush();
                 }
             });
         }
     }
 
     /** Writes the replies that are due, and starts what waited for them. */
-    private void drain(ChannelHandlerContext context) {
-        outbox.writeDue(context, pipeline);
+    private void drain() {
+        outbox.writeDue(pipeline);
         Slot next = waiting;
-        if (next != null && context.channel().isWritable()) {
+        if (next != null && channel.isWritable()) {
             waiting = null;
-            start(context, next);
+            start(next);
         }
-        work(context);
+        work();
     }
 
     /** A web page can make a browser send anything after these words, and the sidecar would carry it out. */
-    private void disconnect(ChannelHandlerContext context) {
+    private void disconnect() {
         HTTP_WARNINGS.warn(
                 "connection of {} closed: it sent HTTP. A web page may be trying to write here through a browser",
-                context.channel().remoteAddress());
+                channel.remoteAddress());
         ending = true;
-        var unused = context.close();
+        var unused = channel.close();
     }
 
     /** The last reply to a client that broke the protocol, after those that are due before. */
-    private void end(ChannelHandlerContext context, Reply reply) {
-        start(
-                context,
-                new Slot(Commands.UNKNOWN, new byte[0][], new Plan.Answer(reply, true), session, System.nanoTime()));
+    private void end(Reply reply) {
+        start(new Slot(Commands.UNKNOWN, new byte[0][], new Plan.Answer(reply, true), session, System.nanoTime()));
     }
 
-    private boolean mayContinue(ChannelHandlerContext context) {
-        return !ending
-                && waiting == null
-                && !pipeline.isFull()
-                && context.channel().isWritable();
+    private boolean mayContinue() {
+        return !ending && waiting == null && !pipeline.isFull() && channel.isWritable();
     }
 
-    private void readOn(ChannelHandlerContext context) {
-        ChannelConfig config = context.channel().config();
-        boolean ready = mayContinue(context);
+    private void readOn() {
+        ChannelConfig config = channel.config();
+        boolean ready = mayContinue();
         if (finishing && ready && pipeline.isEmpty()) {
             ending = true;
-            outbox.end(context);
+            outbox.end();
         } else if (config.isAutoRead() != (ready && !finishing)) {
             config.setAutoRead(ready && !finishing);
         }
     }
 
     /** Answers what has arrived, accepts no more, and then ends the connection. */
-    void finish(ChannelHandlerContext context) {
+    void finish() {
         if (!finishing && !ending) {
             finishing = true;
-            work(context);
-            outbox.flush(context);
+            work();
+            outbox.flush();
         }
     }
 
     /** Large requests that have arrived in part share a bound with those of all other connections. */
-    private void account(ChannelHandlerContext context) {
+    private void account() {
         long bytes = parser.heldBytes() + (in == null ? 0 : in.readableBytes());
         if (bytes == 0 && unfinished == 0) {
             return;
@@ -283,7 +279,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (counted >= 0) {
             unfinished = counted;
         } else if (!ending) {
-            end(context, TOO_MANY_UNFINISHED);
+            end(TOO_MANY_UNFINISHED);
         }
     }
 
@@ -318,11 +314,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause.getCause() instanceof SSLException failure) {
-            TLS_WARNINGS.warn(
-                    "TLS handshake with {} failed: {}", context.channel().remoteAddress(), failure.getMessage());
+            TLS_WARNINGS.warn("TLS handshake with {} failed: {}", channel.remoteAddress(), failure.getMessage());
         } else if (!(cause instanceof IOException)) {
-            LOG.error("connection of {} failed", context.channel().remoteAddress(), cause);
+            LOG.error("connection of {} failed", channel.remoteAddress(), cause);
         }
-        var unused = context.close();
+        var unused = channel.close();
     }
 }

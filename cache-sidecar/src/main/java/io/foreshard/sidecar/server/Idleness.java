@@ -22,24 +22,17 @@ final class Idleness implements Runnable {
     private long quietSinceNanos = System.nanoTime();
     private long unsent;
 
-    private Idleness(Channel channel, ConnectionHandler connection, SidecarSettings.RespLimits limits) {
+    Idleness(Channel channel, ConnectionHandler connection, SidecarSettings.RespLimits limits) {
         this.channel = channel;
         this.connection = connection;
         this.limits = limits;
     }
 
-    /** Watches from now on until the connection ends. */
-    static void watch(Channel channel, ConnectionHandler connection, SidecarSettings.RespLimits limits) {
-        new Idleness(channel, connection, limits).checkLater();
-    }
-
-    private long intervalMillis() {
-        return Math.max(
-                10, Math.min(limits.idleTime().toMillis(), limits.stallTime().toMillis()) / CHECKS);
-    }
-
-    private void checkLater() {
-        var unused = channel.eventLoop().schedule(this, intervalMillis(), TimeUnit.MILLISECONDS);
+    /** The checks continue until the connection ends. */
+    void checkLater() {
+        long shortest =
+                Math.min(limits.idleTime().toMillis(), limits.stallTime().toMillis());
+        var unused = channel.eventLoop().schedule(this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
     }
 
     @Override

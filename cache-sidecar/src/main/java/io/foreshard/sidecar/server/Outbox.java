@@ -7,11 +7,12 @@ import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.resp.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class Outbox {
     private static final int WRITE_BYTES = 64 << 10;
     private static final long LINGER_MILLIS = 200;
 
+    private final Channel channel;
     private final Session session;
     private final RequestLog log;
     private final SlowLog slowLog;
@@ -29,7 +31,8 @@ final class Outbox {
     private @Nullable ByteBuf collected;
     private boolean unflushed;
 
-    Outbox(Session session, RequestLog log, SlowLog slowLog, InstantSource clock) {
+    Outbox(Channel channel, Session session, RequestLog log, SlowLog slowLog, InstantSource clock) {
+        this.channel = channel;
         this.session = session;
         this.log = log;
         this.slowLog = slowLog;
@@ -37,26 +40,24 @@ final class Outbox {
     }
 
     /** Writes a reply that needs no slot. */
-    void write(ChannelHandlerContext context, Reply reply) {
-        reply.write(buffer(context), session.protocol());
-        writeIfFull(context);
+    void write(Reply reply) {
+        reply.write(buffer(), session.protocol());
+        writeIfAtLeast(WRITE_BYTES);
     }
 
-    private ByteBuf buffer(ChannelHandlerContext context) {
-        ByteBuf buffer = collected;
-        if (buffer == null) {
-            buffer = context.alloc().ioBuffer(BUFFER_BYTES);
-            collected = buffer;
+    private ByteBuf buffer() {
+        if (collected == null) {
+            collected = channel.alloc().ioBuffer(BUFFER_BYTES);
             unflushed = true;
         }
-        return buffer;
+        return collected;
     }
 
     /** Writes the replies that are due, as long as the client takes them. */
-    void writeDue(ChannelHandlerContext context, Pipeline pipeline) {
+    void writeDue(Pipeline pipeline) {
         CacheHits hits = CacheHits.begin(log, clock.millis());
         long nowNanos = System.nanoTime();
-        while (context.channel().isWritable()) {
+        while (channel.isWritable()) {
             Slot due = pipeline.pollDone();
             if (due == null) {
                 break;
@@ -64,60 +65,53 @@ final class Outbox {
             Served hit = due.hit;
             if (hit != null && !(due.reply instanceof Reply.Failure)) {
                 hits.add(due.command, hit.copy(), hit.tier(), due.startedNanos);
-                put(context, due, nowNanos);
+                put(due, nowNanos);
             } else {
-                write(context, due, nowNanos);
+                write(due, nowNanos);
             }
         }
         hits.log();
     }
 
     /** Writes and logs a slot that has its reply. */
-    void write(ChannelHandlerContext context, Slot slot, long nowNanos) {
+    void write(Slot slot, long nowNanos) {
         long nanos = nowNanos - slot.startedNanos;
         Served hit = slot.hit;
         if (hit != null) {
             log.read(hit.copy(), hit.tier(), nanos);
         }
         log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
-        put(context, slot, nowNanos);
+        put(slot, nowNanos);
     }
 
-    private void put(ChannelHandlerContext context, Slot slot, long nowNanos) {
-        ByteBuf buffer = buffer(context);
-        Reply reply = slot.reply;
-        if (reply != null) {
-            reply.write(buffer, slot.protocol);
-        }
+    private void put(Slot slot, long nowNanos) {
+        ByteBuf buffer = buffer();
+        Objects.requireNonNull(slot.reply).write(buffer, slot.protocol);
         long nanos = nowNanos - slot.startedNanos;
         if (slowLog.isSlow(nanos)) {
             slowLog.note(slot.command, slot.request, nanos, session);
         }
         if (slot.plan instanceof Plan.Answer answer && answer.last()) {
             collected = null;
-            var unused = context.writeAndFlush(buffer).addListener(ChannelFutureListener.CLOSE);
+            var unused = channel.writeAndFlush(buffer).addListener(ChannelFutureListener.CLOSE);
         } else {
-            writeIfFull(context);
+            writeIfAtLeast(WRITE_BYTES);
         }
     }
 
-    private void writeIfFull(ChannelHandlerContext context) {
+    private void writeIfAtLeast(int bytes) {
         ByteBuf buffer = collected;
-        if (buffer != null && buffer.readableBytes() >= WRITE_BYTES) {
+        if (buffer != null && buffer.readableBytes() >= bytes) {
             collected = null;
-            var unused = context.write(buffer, context.voidPromise());
+            var unused = channel.write(buffer, channel.voidPromise());
         }
     }
 
-    void flush(ChannelHandlerContext context) {
-        ByteBuf buffer = collected;
-        collected = null;
-        if (buffer != null) {
-            var unused = context.write(buffer, context.voidPromise());
-        }
+    void flush() {
+        writeIfAtLeast(0);
         if (unflushed) {
             unflushed = false;
-            context.flush();
+            channel.flush();
         }
     }
 
@@ -125,24 +119,24 @@ final class Outbox {
      * Nothing comes after this. What the client has sent meanwhile is still read for a moment: closing before would reset the connection
      * and lose replies that are on their way.
      */
-    void end(ChannelHandlerContext context) {
-        flush(context);
-        context.channel().config().setAutoRead(true);
-        var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave(context));
+    void end() {
+        flush();
+        channel.config().setAutoRead(true);
+        var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> leave());
     }
 
-    private static void leave(ChannelHandlerContext context) {
-        boolean plain = context.pipeline().get(SslHandler.class) == null;
-        if (plain && context.channel() instanceof DuplexChannel channel) {
-            var unused = channel.shutdownOutput();
-            var unusedToo = context.executor().schedule(() -> close(context), LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    private void leave() {
+        boolean plain = channel.pipeline().get(SslHandler.class) == null;
+        if (plain && channel instanceof DuplexChannel duplex) {
+            var unused = duplex.shutdownOutput();
+            var unusedToo = channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-            close(context);
+            close();
         }
     }
 
-    private static void close(ChannelHandlerContext context) {
-        var unused = context.close();
+    private void close() {
+        var unused = channel.close();
     }
 
     void release() {

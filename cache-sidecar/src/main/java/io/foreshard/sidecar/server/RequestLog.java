@@ -7,29 +7,15 @@ import io.foreshard.sidecar.items.Tier;
 /** Gets every command and every access to an item. Called on event loops: must not block, and should cost next to nothing. */
 public interface RequestLog {
 
-    RequestLog NONE = new RequestLog() {
-        @Override
-        public void read(ItemCopy copy, Tier tier, long nanos) {}
-
-        @Override
-        public void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis) {}
-
-        @Override
-        public void written(Key key, Tier tier, long bytes, long nanos) {}
-
-        @Override
-        public void reported(Key key, boolean write, Tier tier, long micros) {}
-
-        @Override
-        public void command(String name, long nanos, boolean failed) {}
-    };
+    /** Logs nothing. */
+    RequestLog NONE = new RequestLog() {};
 
     /**
      * One item was read by a client.
      *
      * @param nanos that the client waited
      */
-    void read(ItemCopy copy, Tier tier, long nanos);
+    default void read(ItemCopy copy, Tier tier, long nanos) {}
 
     /**
      * Several commands were answered from a cache, each by one copy.
@@ -38,14 +24,14 @@ public interface RequestLog {
      * @param nanos that the clients waited for all of them
      * @param nowMillis clock time
      */
-    void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis);
+    default void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis) {}
 
     /** One item was written by a client. */
-    void written(Key key, Tier tier, long bytes, long nanos);
+    default void written(Key key, Tier tier, long bytes, long nanos) {}
 
     /** An application has accessed an item at its home without this sidecar, and says so. */
-    void reported(Key key, boolean write, Tier tier, long micros);
+    default void reported(Key key, boolean write, Tier tier, long micros) {}
 
     /** One command was answered, not by {@link #hits}. */
-    void command(String name, long nanos, boolean failed);
+    default void command(String name, long nanos, boolean failed) {}
 }

@@ -16,7 +16,6 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
@@ -45,11 +44,9 @@ public final class RespServer implements AutoCloseable {
 
     private static final byte[] FULL = "-ERR max number of clients reached\r\n".getBytes(US_ASCII);
 
-    private final SidecarConfiguration own;
     private final SidecarSettings.RespLimits limits;
     private final ConnectionHandler.Shared shared;
     private final Users users;
-    private final EventLoops loops;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final AtomicLong accepted = new AtomicLong();
     private final AtomicLong rejected = new AtomicLong();
@@ -72,7 +69,6 @@ public final class RespServer implements AutoCloseable {
      */
     public RespServer(
             SidecarConfiguration own, SidecarSettings.RespLimits limits, EventLoops loops, Services services) {
-        this.own = own;
         this.limits = limits;
         this.users = services.users();
         this.shared = new ConnectionHandler.Shared(
@@ -84,12 +80,11 @@ public final class RespServer implements AutoCloseable {
                         Math.toIntExact(limits.bulkBytes()),
                         limits.bulkBytes() * BULKS_PER_REQUEST),
                 limits.pipelineDepth());
-        this.loops = loops;
         this.tls = own.tls().map(TlsServer::new).orElse(null);
-        this.listening = listen();
+        this.listening = listen(own, loops);
     }
 
-    private Channel listen() {
+    private Channel listen(SidecarConfiguration own, EventLoops loops) {
         var bound = loops.serving(new ServerBootstrap())
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -130,9 +125,8 @@ public final class RespServer implements AutoCloseable {
             return;
         }
         connections.add(channel);
-        TlsServer secured = tls;
-        if (secured != null) {
-            channel.pipeline().addLast(secured.newHandler(channel.alloc()));
+        if (tls != null) {
+            channel.pipeline().addLast(tls.newHandler(channel.alloc()));
         }
         serve(channel);
     }
@@ -142,17 +136,16 @@ public final class RespServer implements AutoCloseable {
         String address = String.valueOf(channel.remoteAddress());
         String plain = address.startsWith("/") ? address.substring(1) : address;
         ConnectionHandler connection =
-                new ConnectionHandler(shared, new Session(accepted.incrementAndGet(), plain, users));
+                new ConnectionHandler(shared, channel, new Session(accepted.incrementAndGet(), plain, users));
         channel.pipeline().addLast(connection);
-        Idleness.watch(channel, connection, limits);
+        new Idleness(channel, connection, limits).checkLater();
     }
 
     /** Uses certificates and passwords that have been replaced. */
     public void refreshSecrets() {
         users.refresh();
-        TlsServer secured = tls;
-        if (secured != null) {
-            secured.refresh();
+        if (tls != null) {
+            tls.refresh();
         }
     }
 
@@ -185,9 +178,9 @@ public final class RespServer implements AutoCloseable {
     public void finish() {
         listening.close().awaitUninterruptibly();
         for (Channel channel : connections) {
-            ChannelHandlerContext context = channel.pipeline().context(ConnectionHandler.class);
-            if (context != null) {
-                context.executor().execute(() -> ((ConnectionHandler) context.handler()).finish(context));
+            ConnectionHandler connection = channel.pipeline().get(ConnectionHandler.class);
+            if (connection != null) {
+                channel.eventLoop().execute(connection::finish);
             }
         }
     }

@@ -32,8 +32,4 @@ final class Unfinished {
         }
         return counted;
     }
-
-    long bytes() {
-        return held.get();
-    }
 }
