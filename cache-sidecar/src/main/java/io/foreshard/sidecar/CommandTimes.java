@@ -6,6 +6,8 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,9 +35,7 @@ final class CommandTimes implements Collector {
         private final LongAdder failed = new LongAdder();
 
         Times() {
-            for (int i = 0; i < buckets.length; i++) {
-                buckets[i] = new LongAdder();
-            }
+            Arrays.setAll(buckets, i -> new LongAdder());
         }
 
         void record(long nanos, int times) {
@@ -49,10 +49,7 @@ final class CommandTimes implements Collector {
 
         /** Redis's fields; refused calls count as failed. */
         String line() {
-            long calls = 0;
-            for (LongAdder bucket : buckets) {
-                calls += bucket.sum();
-            }
+            long calls = Arrays.stream(buckets).mapToLong(LongAdder::sum).sum();
             double micros = sumNanos.sum() / 1e3;
             return String.format(
                     Locale.ROOT,
@@ -94,10 +91,12 @@ final class CommandTimes implements Collector {
     }
 
     /** The lines of INFO commandstats, with the time that clients waited where Redis has that of its CPU. */
-    Map<String, Object> lines() {
-        Map<String, Object> lines = new TreeMap<>();
-        byCommand.forEach((command, times) -> lines.put("cmdstat_" + command, times.line()));
-        return lines;
+    List<String> lines() {
+        return new TreeMap<>(byCommand)
+                .entrySet().stream()
+                        .map(one ->
+                                "cmdstat_" + one.getKey() + ":" + one.getValue().line())
+                        .toList();
     }
 
     @Override

@@ -3,127 +3,97 @@ package io.foreshard.sidecar;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Build;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.server.RespServer;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The sections of INFO, with Redis's names where they mean the same. Thread-safe. */
-final class InfoText {
+record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
     private static final String COMMANDS = "Commandstats";
 
-    private final Region region;
-    private final SidecarMetrics metrics;
-    private final Map<String, Function<DataPlane, Map<String, Object>>> sections = new LinkedHashMap<>();
-
-    InfoText(Region region, SidecarMetrics metrics) {
-        this.region = region;
-        this.metrics = metrics;
-        sections.put("Server", this::server);
-        sections.put("Clients", InfoText::clients);
-        sections.put("Memory", InfoText::memory);
-        sections.put("Persistence", plane -> Map.of("loading", 0));
-        sections.put("Stats", this::stats);
-        sections.put("Replication", plane -> fields("role", "master", "connected_slaves", 0));
-        sections.put("CPU", plane -> cpu());
-        sections.put(COMMANDS, plane -> metrics.commandLines());
-        sections.put("Cluster", plane -> Map.of("cluster_enabled", 0));
-    }
-
     /** @param requested sections in lower case; the default ones if there are none */
-    String of(List<String> requested, DataPlane plane) {
+    String of(List<String> requested) {
         boolean everything = requested.stream().anyMatch(EVERYTHING::contains);
         boolean usual = requested.isEmpty() || requested.contains("default");
         StringBuilder text = new StringBuilder();
-        sections.forEach((name, content) -> {
+        sections().forEach((name, lines) -> {
             if (everything || (usual && !name.equals(COMMANDS)) || requested.contains(name.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(name).append("\r\n");
-                content.apply(plane)
-                        .forEach((key, value) ->
-                                text.append(key).append(':').append(value).append("\r\n"));
+                lines.get().forEach(line -> text.append(line).append("\r\n"));
             }
         });
         return text.toString();
     }
 
-    /** Names and values in turn. */
-    private static Map<String, Object> fields(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) {
-            fields.put(namesAndValues[i].toString(), namesAndValues[i + 1]);
-        }
-        return fields;
+    private Map<String, Supplier<List<String>>> sections() {
+        Map<String, Supplier<List<String>>> sections = new LinkedHashMap<>();
+        sections.put("Server", this::server);
+        sections.put("Clients", this::clients);
+        sections.put("Memory", this::memory);
+        sections.put("Persistence", () -> List.of("loading:0"));
+        sections.put("Stats", this::stats);
+        sections.put("Replication", () -> List.of("role:master", "connected_slaves:0"));
+        sections.put("CPU", InfoText::cpu);
+        sections.put(COMMANDS, metrics::commandLines);
+        sections.put("Cluster", () -> List.of("cluster_enabled:0"));
+        return sections;
     }
 
-    private Map<String, Object> server(DataPlane plane) {
+    private List<String> server() {
         long seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1000;
-        return fields(
-                "redis_version",
-                "7.0.15",
-                "foreshard_version",
-                Build.CURRENT.version(),
-                "foreshard_commit",
-                Build.CURRENT.commit(),
-                "redis_mode",
-                "standalone",
-                "os",
-                System.getProperty("os.name") + " " + System.getProperty("os.version"),
-                "arch_bits",
-                64,
-                "process_id",
-                ProcessHandle.current().pid(),
-                "tcp_port",
-                plane.server().address().getPort(),
-                "uptime_in_seconds",
-                seconds,
-                "uptime_in_days",
-                seconds / 86_400,
-                "region",
-                region);
+        return List.of(
+                "redis_version:7.0.15",
+                "foreshard_version:" + Build.CURRENT.version(),
+                "foreshard_commit:" + Build.CURRENT.commit(),
+                "redis_mode:standalone",
+                "os:" + System.getProperty("os.name") + " " + System.getProperty("os.version"),
+                "arch_bits:64",
+                "process_id:" + ProcessHandle.current().pid(),
+                "tcp_port:" + plane.server().address().getPort(),
+                "uptime_in_seconds:" + seconds,
+                "uptime_in_days:" + seconds / 86_400,
+                "region:" + region);
     }
 
-    private static Map<String, Object> clients(DataPlane plane) {
-        return fields(
-                "connected_clients", plane.server().connections(),
-                "maxclients", plane.server().maximumConnections());
+    private List<String> clients() {
+        RespServer server = plane.server();
+        return List.of("connected_clients:" + server.connections(), "maxclients:" + server.maximumConnections());
     }
 
-    private static Map<String, Object> memory(DataPlane plane) {
+    private List<String> memory() {
         Runtime runtime = Runtime.getRuntime();
-        return fields(
-                "used_memory", runtime.totalMemory() - runtime.freeMemory(),
-                "maxmemory", runtime.maxMemory(),
-                "local_cache_bytes", plane.local().bytes(),
-                "local_cache_items", plane.local().entries());
+        return List.of(
+                "used_memory:" + (runtime.totalMemory() - runtime.freeMemory()),
+                "maxmemory:" + runtime.maxMemory(),
+                "local_cache_bytes:" + plane.local().bytes(),
+                "local_cache_items:" + plane.local().entries());
     }
 
-    private Map<String, Object> stats(DataPlane plane) {
+    private List<String> stats() {
         long remote = metrics.reads(Tier.REMOTE_HOME);
-        long all = 0;
+        long all = Arrays.stream(Tier.values()).mapToLong(metrics::reads).sum();
+        List<String> lines = new ArrayList<>();
+        lines.add("total_connections_received:" + plane.server().accepted());
+        lines.add("rejected_connections:" + plane.server().rejected());
+        lines.add("nearby_reads:" + (all - remote));
         for (Tier tier : Tier.values()) {
-            all += metrics.reads(tier);
+            lines.add("reads_" + tier.name().toLowerCase(Locale.ROOT) + ":" + metrics.reads(tier));
         }
-        Map<String, Object> fields = fields(
-                "total_connections_received", plane.server().accepted(),
-                "rejected_connections", plane.server().rejected(),
-                "nearby_reads", all - remote);
-        for (Tier tier : Tier.values()) {
-            fields.put("reads_" + tier.name().toLowerCase(Locale.ROOT), metrics.reads(tier));
-        }
-        return fields;
+        return lines;
     }
 
-    private static Map<String, Object> cpu() {
-        long nanos = ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .map(java.time.Duration::toNanos)
-                .orElse(0L);
-        return fields("used_cpu_user", String.format(Locale.ROOT, "%.6f", nanos / 1e9));
+    private static List<String> cpu() {
+        Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+        return List.of(String.format(Locale.ROOT, "used_cpu_user:%.6f", used.toNanos() / 1e9));
     }
 }

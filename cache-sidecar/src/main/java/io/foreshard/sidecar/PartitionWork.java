@@ -5,8 +5,12 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.Election;
+import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Resources;
 import io.foreshard.sidecar.changes.ChangePublisher;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +23,7 @@ final class PartitionWork implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionWork.class);
     private static final long CAMPAIGN_NANOS = 1_000_000_000L;
+    private static final long EVERY_MILLIS = 50;
 
     /** How a partition of this region is published. */
     record Publishing(Election election, ChangePublisher publisher) {}
@@ -35,6 +40,13 @@ final class PartitionWork implements Runnable {
         this.store = store;
         this.rule = rule;
         this.publishing = publishing;
+    }
+
+    /** On a thread of its own, until the resources are closed. */
+    void start(Resources resources) {
+        var thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("partition-" + store.id()));
+        resources.add(thread::shutdownNow);
+        var unused = thread.scheduleWithFixedDelay(this, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -18,10 +18,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.InstantSource;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** Counts commands and accesses, and adds the accesses to the log. Thread-safe; no customer or item in a label. */
 final class SidecarMetrics implements RequestLog {
@@ -34,14 +36,8 @@ final class SidecarMetrics implements RequestLog {
             .description("Commands answered with an error")
             .register(registry);
     private final AccessLog log;
-    private volatile Accesses accesses = (copy, tier) -> {};
+    private volatile BiConsumer<ItemCopy, Tier> accesses = (copy, tier) -> {};
     private final InstantSource clock;
-
-    /** Gets every read; must not block. */
-    @FunctionalInterface
-    interface Accesses {
-        void accessed(ItemCopy copy, Tier tier);
-    }
 
     SidecarMetrics(AccessLog log, InstantSource clock) {
         this.log = log;
@@ -87,26 +83,27 @@ final class SidecarMetrics implements RequestLog {
         }
     }
 
-    void listen(Accesses listener) {
+    /** @param listener gets every read; must not block */
+    void listen(BiConsumer<ItemCopy, Tier> listener) {
         accesses = listener;
     }
 
     @Override
     public void read(ItemCopy copy, Tier tier, long nanos) {
         counter(reads, tier).increment();
-        accesses.accessed(copy, tier);
+        accesses.accept(copy, tier);
         note(copy.key(), false, tier, copy.size(), nanos);
     }
 
     @Override
     public void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis) {
         counter(reads, tier).increment(count);
-        Accesses listener = accesses;
+        BiConsumer<ItemCopy, Tier> listener = accesses;
         commands.record(command, nanos, count);
         int logged = log.admit(count, nowMillis);
         for (int i = 0; i < count; i++) {
             ItemCopy copy = copies[i];
-            listener.accessed(copy, tier);
+            listener.accept(copy, tier);
             if (i < logged) {
                 log.add(copy.key(), false, tier, copy.size(), nanos / 1000, nowMillis);
             }
@@ -158,7 +155,7 @@ final class SidecarMetrics implements RequestLog {
     }
 
     /** Calls and durations per command, for INFO. */
-    Map<String, Object> commandLines() {
+    List<String> commandLines() {
         return commands.lines();
     }
 

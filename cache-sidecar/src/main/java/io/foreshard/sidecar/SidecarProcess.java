@@ -21,8 +21,10 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
+import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.partitions.etcd.ShardMapReader;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
@@ -36,6 +38,7 @@ import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.sidecar.changes.ChangeFollower;
+import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.items.HomeMap;
@@ -91,6 +94,9 @@ final class SidecarProcess implements Service {
 
     private static final int MAX_HINTS = 10_000;
 
+    private static final Duration LEASE = Duration.ofSeconds(5);
+    private static final Duration LEASE_MARGIN = Duration.ofSeconds(1);
+
     /** Between two looks for customers whose assignment another process has not completed. */
     private static final int RECOVER_SECONDS = 30;
 
@@ -103,6 +109,8 @@ final class SidecarProcess implements Service {
     private final ScheduledExecutorService timer =
             Executors.newScheduledThreadPool(TIMERS, DaemonThreads.named("sidecar-timer"));
     private final Map<PartitionId, PartitionStore> stores = new TreeMap<>();
+    private final Map<PartitionId, PartitionStore> localStores = new HashMap<>();
+    private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
     private final Messaging messaging;
     private final EtcdClient etcd;
     private final ShardMapReader map;
@@ -139,7 +147,7 @@ final class SidecarProcess implements Service {
                         + "' has no sidecar; expected one of "
                         + configuration.sidecars().keySet() + ", or a section sidecars." + region));
         resources.add(timer::shutdownNow);
-        openStores();
+        configuration.partitions().forEach(this::openStore);
         etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
         map = resources.add(new ShardMapReader(etcd, configuration.shardMap().localEntries()));
         messaging = new Messaging(configuration.kafka(), region, clock, resources);
@@ -155,7 +163,7 @@ final class SidecarProcess implements Service {
         RegionPolicies policies = new RegionPolicies(region, configuration.controlGroup(), registeredPolicies());
         loops = resources.add(new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors())));
         RegionalCache regional = regional(watermarks);
-        Shadows shadows = resources.add(new Shadows(localStores(), homes, policies::allows, metrics.registry()));
+        Shadows shadows = resources.add(new Shadows(localStores, homes, policies::allows, metrics.registry()));
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
         SharedRequestPrefetch onRequest =
                 new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
@@ -166,38 +174,21 @@ final class SidecarProcess implements Service {
                 Topic.PLACEMENT_POLICIES, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING, policies.topic());
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetch(policies, homes, shadows, onRequest);
-        new ChangeLogs(configuration, region, messaging, clock)
-                .start(map.rule().orElseThrow(), etcd, stores.values(), resources);
+        publishChanges(map.rule().orElseThrow());
         LOG.info("sidecar of {} listens on {}", region, plane.server().address());
         ready = true;
     }
 
-    private void openStores() {
-        configuration
-                .partitions()
-                .forEach((id, partition) -> stores.put(
-                        id,
-                        resources.add(
-                                PartitionStores.open(ConfiguredPartitions.options(configuration, partition, region)))));
-    }
-
-    private Map<PartitionId, PartitionStore> localStores() {
-        Map<PartitionId, PartitionStore> here = new HashMap<>(stores);
-        here.keySet()
-                .removeIf(id -> topology.regionOf(id).filter(region::equals).isEmpty());
-        return here;
-    }
-
-    private Map<PartitionId, HomeCommands.Address> addresses() {
-        Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
-        configuration.partitions().forEach((id, partition) -> {
-            Endpoint endpoint = partition.endpointFrom(region);
-            addresses.put(
-                    id,
-                    new HomeCommands.Address(
-                            partition.region().name(), endpoint.host(), endpoint.port(), partition.database()));
-        });
-        return addresses;
+    private void openStore(PartitionId id, PartitionConfiguration partition) {
+        var options = ConfiguredPartitions.options(configuration, partition, region);
+        PartitionStore store = resources.add(PartitionStores.open(options));
+        stores.put(id, store);
+        if (topology.regionOf(id).filter(region::equals).isPresent()) {
+            localStores.put(id, store);
+        }
+        Endpoint at = partition.endpointFrom(region);
+        addresses.put(
+                id, new HomeCommands.Address(partition.region().name(), at.host(), at.port(), partition.database()));
     }
 
     private AccessLog accessLog() {
@@ -251,15 +242,14 @@ final class SidecarProcess implements Service {
 
     private DataPlane dataPlane(
             Watermarks watermarks, HomeMap homes, RegionalCache regional, Shadows shadows, RegionPolicies policies) {
-        InfoText info = new InfoText(region, metrics);
         return resources.add(new DataPlane(
                 configuration.sidecar(),
                 own,
                 new DataPlane.Foundations(
-                        localStores().keySet(),
+                        localStores.keySet(),
                         stores,
                         firstHomes().restrictedBy(policies),
-                        addresses(),
+                        addresses,
                         connectionsPerHome(),
                         homes,
                         watermarks,
@@ -267,7 +257,7 @@ final class SidecarProcess implements Service {
                         shadows,
                         policies::allows,
                         metrics,
-                        sections -> info.of(sections, plane()),
+                        sections -> new InfoText(region, metrics, plane()).of(sections),
                         loops,
                         timer,
                         clock)));
@@ -336,6 +326,20 @@ final class SidecarProcess implements Service {
                         DataPlane.staleness(configuration.sidecar()).clockSkew(),
                         messaging.schemas(),
                         clock));
+    }
+
+    /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
+    private void publishChanges(DefaultRule rule) {
+        SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
+        String candidate = region + "-" + ProcessHandle.current().pid();
+        stores.forEach((id, store) -> {
+            PartitionWork.Publishing publishing = localStores.containsKey(id)
+                    ? new PartitionWork.Publishing(
+                            new Election(etcd, lease, "change-publisher-" + id, candidate),
+                            new ChangePublisher(store, messaging.producer(), messaging.name(Topic.ITEM_CHANGES), clock))
+                    : null;
+            new PartitionWork(store, rule, publishing).start(resources);
+        });
     }
 
     private void compareClocks(Watermarks watermarks) {

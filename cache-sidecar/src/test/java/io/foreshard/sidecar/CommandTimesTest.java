@@ -16,8 +16,8 @@ class CommandTimesTest {
         times.failed("get");
         assertEquals(
                 List.of(
-                        "cmdstat_get=calls=4,usec=11,usec_per_call=2.75,rejected_calls=0,failed_calls=1",
-                        "cmdstat_set=calls=1,usec=30,usec_per_call=30.00,rejected_calls=0,failed_calls=0"),
-                times.lines().entrySet().stream().map(Object::toString).toList());
+                        "cmdstat_get:calls=4,usec=11,usec_per_call=2.75,rejected_calls=0,failed_calls=1",
+                        "cmdstat_set:calls=1,usec=30,usec_per_call=30.00,rejected_calls=0,failed_calls=0"),
+                times.lines());
     }
 }

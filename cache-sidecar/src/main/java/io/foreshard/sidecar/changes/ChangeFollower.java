@@ -44,10 +44,7 @@ public final class ChangeFollower implements Runnable {
     /** Over how many streams the latest heartbeat of each partition, in each stream, says that changes are spread. */
     private final Map<String, Integer> spreads = new HashMap<>();
 
-    private final Watermarks watermarks;
-    private final LocalCache local;
-    private final RegionalCache regional;
-    private final Consumer<Key> written;
+    private final Targets targets;
     private final long clockSkewMillis;
     private final InstantSource clock;
     private final RecordCodec<ItemChange> codec;
@@ -77,10 +74,7 @@ public final class ChangeFollower implements Runnable {
                         "topic '" + topic + "' cannot be followed, and cached items expire until it can"),
                 this::follow);
         this.topic = topic;
-        this.watermarks = targets.watermarks();
-        this.local = targets.local();
-        this.regional = targets.regional();
-        this.written = targets.written();
+        this.targets = targets;
         this.clockSkewMillis = clockSkew.toMillis();
         this.clock = clock;
     }
@@ -94,7 +88,7 @@ public final class ChangeFollower implements Runnable {
     private void follow(ConsumerLoop own, KafkaConsumer<byte[], byte[]> consumer) {
         List<TopicPartition> partitions = TopicFollower.partitions(consumer, topic);
         streams = partitions.size();
-        watermarks.spreadOver(new Streams(streams));
+        targets.watermarks().spreadOver(new Streams(streams));
         spreads.clear();
         consumer.assign(partitions);
         Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, ASK_TIMEOUT);
@@ -112,7 +106,7 @@ public final class ChangeFollower implements Runnable {
     }
 
     private void gap(int stream) {
-        watermarks.followFrom(stream, clock.millis() + clockSkewMillis);
+        targets.watermarks().followFrom(stream, clock.millis() + clockSkewMillis);
     }
 
     /** A record that cannot be understood may have been any change. */
@@ -136,7 +130,7 @@ public final class ChangeFollower implements Runnable {
         }
         String before = servers.put(partition + "/" + stream, server);
         if (before != null && !before.equals(server)) {
-            watermarks.followFrom(partition, stream, clock.millis() + clockSkewMillis);
+            targets.watermarks().followFrom(partition, stream, clock.millis() + clockSkewMillis);
         }
     }
 
@@ -152,12 +146,12 @@ public final class ChangeFollower implements Runnable {
             Stamp stamp = new Stamp(change.getEpoch(), change.getVersion());
             boolean closing = change.getKind() == ChangeKind.FREEZE;
             if (closing) {
-                local.closing(key, stamp, clock.millis());
+                targets.local().closing(key, stamp, clock.millis());
             } else {
-                local.written(key, stamp, clock.millis());
-                written.accept(key);
+                targets.local().written(key, stamp, clock.millis());
+                targets.written().accept(key);
             }
-            regional.invalidate(key, stamp, closing);
+            targets.regional().invalidate(key, stamp, closing);
         }
     }
 
@@ -170,11 +164,11 @@ public final class ChangeFollower implements Runnable {
         int spread = change.getStreams() == 0 ? streams : change.getStreams();
         Integer before = spreads.put(partition + "/" + stream, spread);
         if (before == null || before != spread) {
-            watermarks.followFrom(partition, stream, clock.millis() + clockSkewMillis);
+            targets.watermarks().followFrom(partition, stream, clock.millis() + clockSkewMillis);
         }
         if (spread == streams) {
             long notAhead = Math.min(change.getWatermark(), clock.millis() + clockSkewMillis);
-            watermarks.advance(partition, stream, notAhead);
+            targets.watermarks().advance(partition, stream, notAhead);
         }
     }
 }

@@ -13,13 +13,13 @@ import io.foreshard.sidecar.items.Streams;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
@@ -111,8 +111,7 @@ public final class ChangePublisher {
                 startAnew(page.server());
                 return;
             }
-            List<ItemChange> changes = page.entries().stream().map(this::change).toList();
-            send(changes);
+            send(page.entries().stream().map(this::change).toList());
             position = page.nextSequence();
             if (!page.full()) {
                 watchProgress(page.asOfMillis());
@@ -149,8 +148,8 @@ public final class ChangePublisher {
         server = next; // last: if that fails, it is done again
     }
 
-    private ItemChange change(ChangeLogPage.Entry entry) {
-        return ItemChange.newBuilder()
+    private ProducerRecord<byte[], byte[]> change(ChangeLogPage.Entry entry) {
+        ItemChange change = ItemChange.newBuilder()
                 .setPartition(store.id().name())
                 .setKind(entry.kind() == ChangeLogPage.Kind.WRITE ? ChangeKind.WRITE : ChangeKind.FREEZE)
                 .setCustomerId(entry.item().customerId())
@@ -161,6 +160,8 @@ public final class ChangePublisher {
                 .setWatermark(watermark)
                 .setStreams(streams.count())
                 .build();
+        int stream = streams.of(entry.item().customerId());
+        return new ProducerRecord<>(topic, stream, RecordKeys.of(change), codec.encode(change));
     }
 
     private void heartbeatIfDue(long asOfMillis) throws InterruptedException, ExecutionException, TimeoutException {
@@ -179,29 +180,19 @@ public final class ChangePublisher {
                 .setServer(server)
                 .build();
         byte[] value = codec.encode(heartbeat);
-        List<Future<?>> sent = new ArrayList<>();
-        for (int stream = 0; stream < streams.count(); stream++) {
-            sent.add(producer.send(new ProducerRecord<>(topic, stream, RecordKeys.of(heartbeat), value)));
-        }
-        await(sent);
+        send(IntStream.range(0, streams.count())
+                .mapToObj(stream -> new ProducerRecord<>(topic, stream, RecordKeys.of(heartbeat), value))
+                .toList());
         watermark = asOfMillis;
         heartbeatAtMillis = now;
         published.add(new Position(position, now));
     }
 
-    private void send(List<ItemChange> changes) throws InterruptedException, ExecutionException, TimeoutException {
-        List<Future<?>> sent = new ArrayList<>(changes.size());
-        for (ItemChange change : changes) {
-            int stream = streams.of(String.valueOf(change.getCustomerId()));
-            byte[] key = RecordKeys.of(change);
-            sent.add(producer.send(new ProducerRecord<>(topic, stream, key, codec.encode(change))));
-        }
-        await(sent);
-    }
-
-    private void await(List<Future<?>> sent) throws InterruptedException, ExecutionException, TimeoutException {
-        for (Future<?> record : sent) {
-            record.get(SEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    /** Sends all of them, and then waits until Kafka has them. */
+    private void send(List<ProducerRecord<byte[], byte[]>> records)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        for (Future<?> sent : records.stream().map(producer::send).toList()) {
+            sent.get(SEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
