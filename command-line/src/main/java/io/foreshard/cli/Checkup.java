@@ -64,7 +64,7 @@ final class Checkup {
         for (PartitionConfiguration partition : configuration.partitions().values()) {
             attempt("partition " + partition.id(), () -> partition(partition, rule));
         }
-        Region from = deployment.region(configuration);
+        Region from = deployment.region();
         configuration
                 .caches()
                 .forEach((region, cache) -> attempt("cache of " + region, () -> CacheCheck.ask(cache, from)));
@@ -89,7 +89,7 @@ final class Checkup {
     }
 
     private Optional<DefaultRule> rule() {
-        try (EtcdClient client = deployment.etcd(configuration)) {
+        try (EtcdClient client = deployment.etcd()) {
             ShardMap map = new ShardMap(client);
             Optional<DefaultRule> rule = create
                     ? Optional.of(map.initializeRule(configuration.partitions().keySet()))
@@ -117,7 +117,7 @@ final class Checkup {
     }
 
     private String partition(PartitionConfiguration partition, Optional<DefaultRule> rule) {
-        try (PartitionStore store = deployment.store(configuration, partition)) {
+        try (PartitionStore store = deployment.store(partition)) {
             if (create) {
                 store.initialize(rule.orElseThrow(() -> new CommandFailure("not initialized: etcd gave no rule")));
             } else {
@@ -125,13 +125,13 @@ final class Checkup {
                         .forEach(warning -> out.println("WARNING partition " + partition.id() + ": it " + warning));
             }
             PartitionStore.Size size = store.size();
-            return partition.kind() + " at " + partition.endpointFrom(deployment.region(configuration)) + " holds "
-                    + size.items() + " items";
+            return partition.kind() + " at " + partition.endpointFrom(deployment.region()) + " holds " + size.items()
+                    + " items";
         }
     }
 
     private String topics() {
-        Map<String, Object> properties = deployment.kafka(configuration);
+        Map<String, Object> properties = deployment.kafka();
         properties.put("request.timeout.ms", "5000");
         properties.put("default.api.timeout.ms", "10000");
         try (Admin admin = Admin.create(properties)) {
@@ -230,7 +230,7 @@ final class Checkup {
     }
 
     private CommandFailure failure(String right, KafkaException cause) {
-        String where = configuration.kafka().bootstrapServersFrom(deployment.region(configuration));
+        String where = configuration.kafka().bootstrapServersFrom(deployment.region());
         String hint = cause instanceof PolicyViolationException || cause instanceof InvalidReplicationFactorException
                 ? "; set kafka.replicationFactor"
                 : "; check that Kafka runs there, and its protocol, user, password and rights";

@@ -80,22 +80,4 @@ public final class Deployment {
         }
         return id;
     }
-
-    // For callers that pass the result of configuration() back.
-
-    public Region region(ForeshardConfiguration configuration) {
-        return region();
-    }
-
-    public EtcdClient etcd(ForeshardConfiguration configuration) {
-        return etcd();
-    }
-
-    public Map<String, Object> kafka(ForeshardConfiguration configuration) {
-        return kafka();
-    }
-
-    public AsyncPartitionStore store(ForeshardConfiguration configuration, PartitionConfiguration partition) {
-        return store(partition);
-    }
 }

@@ -53,7 +53,7 @@ public final class AdoptCommand implements Callable<Integer> {
         PartitionId home = Deployment.known(configuration, partition);
         TableGroupConfiguration tables = TableOwner.group(configuration, group);
         PrintWriter out = spec.commandLine().getOut();
-        try (EtcdClient client = deployment.etcd(configuration)) {
+        try (EtcdClient client = deployment.etcd()) {
             ShardMap map = new ShardMap(client);
             DefaultRule rule =
                     map.rule().orElseThrow(() -> new CommandFailure("there is no default rule; run foreshard init"));
@@ -86,7 +86,7 @@ public final class AdoptCommand implements Callable<Integer> {
             installations.put(
                     one.id(),
                     new TableGroupInstallation(
-                            ConfiguredPartitions.options(configuration, one, deployment.region(configuration)),
+                            ConfiguredPartitions.options(configuration, one, deployment.region()),
                             tables,
                             TableOwner.mover(one)));
         }
@@ -104,7 +104,7 @@ public final class AdoptCommand implements Callable<Integer> {
     /** The rule has an epoch, and stores refuse one that they do not know: each gets it immediately. */
     private void initialize(ForeshardConfiguration configuration, DefaultRule rule) {
         for (PartitionConfiguration one : configuration.partitions().values()) {
-            try (PartitionStore store = deployment.store(configuration, one)) {
+            try (PartitionStore store = deployment.store(one)) {
                 store.initialize(rule);
             }
         }

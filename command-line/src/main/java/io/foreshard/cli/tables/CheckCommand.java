@@ -1,6 +1,5 @@
 package io.foreshard.cli.tables;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,15 +22,10 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ForeshardConfiguration configuration = owner.deployment().configuration();
         PrintWriter out = spec.commandLine().getOut();
-        boolean clear = owner.check(configuration, out);
-        owner.forEach(
-                configuration,
-                (id, installation) -> out.println("ok      " + id + ": "
-                        + (installation.isInstalled()
-                                ? "installed"
-                                : "not installed yet; run foreshard tables install")));
+        boolean clear = owner.check(out);
+        owner.forEach((id, installation) -> out.println("ok      " + id + ": "
+                + (installation.isInstalled() ? "installed" : "not installed yet; run foreshard tables install")));
         out.flush();
         return clear ? 0 : 1;
     }

@@ -1,7 +1,6 @@
 package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.EtcdClient;
@@ -33,13 +32,12 @@ final class InstallCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ForeshardConfiguration configuration = owner.deployment().configuration();
         PrintWriter out = spec.commandLine().getOut();
-        if (!dryRun && !owner.check(configuration, out)) {
+        if (!dryRun && !owner.check(out)) {
             throw new CommandFailure("nothing was installed: first correct what BLOCKS");
         }
-        owner.forEach(configuration, (id, installation) -> {
-            Optional<PartitionId> home = home(configuration, installation.group());
+        owner.forEach((id, installation) -> {
+            Optional<PartitionId> home = home(installation.group());
             if (dryRun) {
                 out.println("-- partition " + id + "\n" + installation.script(home));
             } else {
@@ -52,8 +50,8 @@ final class InstallCommand implements Callable<Integer> {
     }
 
     /** Where the group was adopted, if it was. */
-    private Optional<PartitionId> home(ForeshardConfiguration configuration, String group) {
-        try (EtcdClient client = owner.deployment().etcd(configuration)) {
+    private Optional<PartitionId> home(String group) {
+        try (EtcdClient client = owner.deployment().etcd()) {
             return new ShardMap(client).rule().map(DefaultRule::tableGroups).map(groups -> groups.get(group));
         }
     }

@@ -1,6 +1,5 @@
 package io.foreshard.cli.tables;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,10 +26,9 @@ final class RemoveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        ForeshardConfiguration configuration = owner.deployment().configuration();
         // A partition that knows of no move would otherwise lose its fence before another one refuses.
-        owner.forEach(configuration, (id, installation) -> installation.requireRemovable());
-        owner.forEach(configuration, (id, installation) -> {
+        owner.forEach((id, installation) -> installation.requireRemovable());
+        owner.forEach((id, installation) -> {
             if (dryRun) {
                 out.println("-- partition " + id + "\n" + installation.removalScript());
             } else {

@@ -52,11 +52,11 @@ final class TableOwner {
     }
 
     /** In every partition that can hold tables. */
-    void forEach(ForeshardConfiguration configuration, Work work) {
+    void forEach(Work work) {
+        ForeshardConfiguration configuration = deployment.configuration();
         TableGroupConfiguration tables = group(configuration, group);
         for (PartitionConfiguration partition : partitions(configuration)) {
-            PartitionOptions options =
-                    ConfiguredPartitions.options(configuration, partition, deployment.region(configuration));
+            PartitionOptions options = ConfiguredPartitions.options(configuration, partition, deployment.region());
             PartitionOptions asOwner =
                     user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
             try (TableGroupInstallation installation = new TableGroupInstallation(asOwner, tables, mover(partition))) {
@@ -66,9 +66,9 @@ final class TableOwner {
     }
 
     /** Prints all findings, and whether none of them blocks. */
-    boolean check(ForeshardConfiguration configuration, PrintWriter out) {
+    boolean check(PrintWriter out) {
         TableGroupCheck check = new TableGroupCheck();
-        forEach(configuration, check::add);
+        forEach(check::add);
         Map<Finding, List<PartitionId>> findings = check.findings();
         findings.forEach((finding, partitions) -> {
             String where = partitions.stream().map(PartitionId::name).collect(Collectors.joining(", "));
