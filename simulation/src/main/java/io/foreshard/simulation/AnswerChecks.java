@@ -5,6 +5,7 @@ import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.WriteOutcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class AnswerChecks {
     }
 
     /** Real time never goes backwards: what was answered to anybody before an operation began is at most its answer. */
-    void strict(ItemId item, Stamp stamp, Stamp floor, boolean tookEffect) {
+    private void strict(ItemId item, Stamp stamp, Stamp floor, boolean tookEffect) {
         if (stamp.isBelow(floor) || (tookEffect && stamp.equals(floor))) {
             throw new Violation(
                     "the history is linearizable",
@@ -45,10 +46,22 @@ final class AnswerChecks {
     }
 
     /** What the home answered to a read is what was written. */
-    void matchesItsWrite(ItemId item, ReadOutcome.Answered read) {
+    void read(ItemId item, Stamp stamp, ReadOutcome.Answered read, Stamp floor) {
         if (!matches(item, read.version(), read.value())) {
             throw new Violation("a read matches its write", connection + " was answered " + read + " of " + item);
         }
+        strict(item, stamp, floor, false);
+    }
+
+    /** A write that took effect counts at the epoch at which it did, whichever home has answered its repetition. */
+    void write(Client.Write write, Stamp stamp, WriteOutcome.Accepted accepted) {
+        Truth truth = cluster.truth(write.item());
+        boolean tookEffect = accepted.version() > 0 && truth.versionOf(write.id()) == accepted.version();
+        if (tookEffect && !truth.version(accepted.version()).reply().equals(accepted.reply())) {
+            throw new Violation("a repeated write gets its first answer", connection + " was kept " + accepted);
+        }
+        long epoch = tookEffect ? truth.version(accepted.version()).epoch() : stamp.epoch();
+        strict(write.item(), new Stamp(epoch, accepted.version()), write.floor(), tookEffect);
     }
 
     /** At most as old as the bound, and never older than what this connection has seen. */

@@ -2,6 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
@@ -9,15 +10,17 @@ import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.WriteOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * One connection to a sidecar, with one operation at a time: writes, which it repeats under the same operation id when it
  * does not get the reply, and reads, strict, from the cache, and from shadows. Mutable; belongs to one thread.
  */
-final class Client {
+final class Client extends Actor {
 
     private static final int MAX_TRIES = 4;
     private static final long MAX_RETRY_MICROS = 1_500_000;
@@ -25,28 +28,28 @@ final class Client {
     private static final long SHADOW_TIMEOUT_MICROS = 400_000;
     private static final long MAX_LIFE_MILLIS = 3_000;
 
-    private final Cluster cluster;
-    private final World world;
-    final Sidecar sidecar;
+    private final Sidecar sidecar;
     private final String name;
-    final AnswerChecks checks;
+    private final AnswerChecks checks;
     private final long maxThinkMicros;
     private final List<ItemId> toReadFinally = new ArrayList<>();
     private long operations;
     private boolean finishing;
 
-    Client(Cluster cluster, Sidecar sidecar, String name) {
-        this.cluster = cluster;
-        this.world = cluster.world;
+    /** One write, however often it is sent; the floor is what had been answered before it was first. */
+    record Write(ItemId item, OperationId id, Mutation mutation, Stamp floor) {}
+
+    Client(Sidecar sidecar, String name) {
+        super(sidecar.cluster, sidecar.node, SHADOW_TIMEOUT_MICROS);
         this.sidecar = sidecar;
         this.name = name;
         this.checks = new AnswerChecks(cluster, name);
-        this.maxThinkMicros = world.dice.between(20_000, 400_000);
+        this.maxThinkMicros = dice.between(20_000, 400_000);
         this.toReadFinally.addAll(cluster.values());
     }
 
     void start() {
-        later(world.dice.between(0, maxThinkMicros), this::next);
+        afterBetween(0, maxThinkMicros, this::next);
     }
 
     /** From now on it only makes sure that every item can be read. */
@@ -58,16 +61,8 @@ final class Client {
         return finishing && toReadFinally.isEmpty();
     }
 
-    Truth truth(ItemId item) {
-        return cluster.truth(item);
-    }
-
-    private void later(long delayMicros, Runnable task) {
-        world.scheduler.after(delayMicros, sidecar.node, task);
-    }
-
     private void thenNext() {
-        later(world.dice.between(1_000, finishing ? 2_000 : maxThinkMicros), this::next);
+        afterBetween(1_000, finishing ? 2_000 : maxThinkMicros, this::next);
     }
 
     private void next() {
@@ -75,8 +70,8 @@ final class Client {
             toReadFinally.stream().findFirst().ifPresent(this::read);
             return;
         }
-        ItemId item = world.dice.pick(cluster.values());
-        switch (world.dice.below(5)) {
+        ItemId item = dice.pick(cluster.values());
+        switch (dice.below(5)) {
             case 0, 1 -> write(item);
             case 2 -> read(item);
             case 3 -> readBounded(item);
@@ -87,39 +82,77 @@ final class Client {
     private void write(ItemId item) {
         operations++;
         OperationId id = new OperationId(name.hashCode(), operations);
-        attempt(new WriteOperation.Write(item, id, mutation(), checks.floor(item)), 1);
+        attempt(new Write(item, id, mutation(), checks.floor(item)), 1);
     }
 
-    private void attempt(WriteOperation.Write write, int tries) {
-        sidecar.run(new WriteOperation(this, write, tries, world.scheduler.nowMicros()));
+    /** @param tries 1 for the first */
+    private void attempt(Write write, int tries) {
+        sidecar.write(write, (stamp, accepted) -> hasWritten(write, tries, stamp, accepted), () -> {
+            if (tries < MAX_TRIES && dice.chance(0.7)) {
+                again(write, tries);
+            } else {
+                thenNext();
+            }
+        });
+    }
+
+    private void hasWritten(Write write, int tries, Stamp stamp, WriteOutcome.Accepted accepted) {
+        if (tries < MAX_TRIES && dice.chance(world.profile().lostReply())) {
+            cluster.met(write.item(), Fault.REPLY_LOST);
+            world.log(() ->
+                    name + " does not get the reply to operation " + write.id().low());
+            again(write, tries);
+        } else {
+            checks.write(write, stamp, accepted);
+            thenNext();
+        }
+    }
+
+    private void again(Write write, int tries) {
+        afterBetween(1_000, MAX_RETRY_MICROS, () -> attempt(write, tries + 1));
     }
 
     private Mutation mutation() {
         StringValue text = new StringValue(Bytes.utf8(Long.toString(operations)));
-        long life = world.dice.between(1, MAX_LIFE_MILLIS);
-        Expiry soon = world.dice.chance(0.5) ? new Expiry.After(life) : new Expiry.At(sidecar.nowMillis() + life);
-        return switch (world.dice.below(9)) {
+        long life = dice.between(1, MAX_LIFE_MILLIS);
+        Expiry soon = dice.chance(0.5) ? new Expiry.After(life) : new Expiry.At(nowMillis() + life);
+        return switch (dice.below(9)) {
             case 0 -> new Mutation.Delete(false);
             case 1 -> new Mutation.Append(Bytes.utf8("1"));
             case 2 -> new Mutation.Put(text, new Expiry.Never(), Condition.ALWAYS, true);
             case 3 -> new Mutation.Put(text, new Expiry.Keep(), Condition.IF_ABSENT, false);
             case 4 -> new Mutation.Put(text, soon, Condition.ALWAYS, false);
-            case 5 -> new Mutation.Expire(world.dice.chance(0.5) ? soon : new Expiry.Never(), false);
+            case 5 -> new Mutation.Expire(dice.chance(0.5) ? soon : new Expiry.Never(), false);
             default -> new Mutation.Add(1);
         };
     }
 
     private void read(ItemId item) {
-        sidecar.run(new ReadOperation(this, item, world.scheduler.nowMicros()));
+        Stamp floor = checks.floor(item);
+        sidecar.read(item, (stamp, read) -> hasRead(item, stamp, read, floor), () -> {
+            if (finishing) {
+                after(FINAL_RETRY_MICROS, this::next);
+            } else {
+                thenNext();
+            }
+        });
+    }
+
+    private void hasRead(ItemId item, Stamp stamp, ReadOutcome.Answered read, Stamp floor) {
+        checks.read(item, stamp, read, floor);
+        if (finishing) {
+            toReadFinally.remove(item);
+        }
+        thenNext();
     }
 
     private void readBounded(ItemId item) {
-        Optional<SidecarCache.Copy> copy = sidecar.cache.peek(item, sidecar.nowMillis());
+        Optional<SidecarCache.Copy> copy = sidecar.cache.peek(item, nowMillis());
         if (copy.isEmpty()) {
             read(item);
             return;
         }
-        world.story.log(() -> name + " is served " + copy.get().stamp() + " of " + item + " from the cache");
+        world.log(() -> name + " is served " + copy.get().stamp() + " of " + item + " from the cache");
         checks.cached(item, copy.get());
         thenNext();
     }
@@ -127,62 +160,13 @@ final class Client {
     /** The demand that a shadow on probation waits for. */
     private void readShadow(ItemId item, PartitionId shadow) {
         StoreServer store = cluster.store(shadow);
-        Network.Trip trip =
-                new Network.Trip(sidecar.node, store.node, "read shadow", Optional.empty(), SHADOW_TIMEOUT_MICROS);
-        Network.Service<ReadOutcome> service = answer -> store.readShadow(item, outcome -> {
+        Supplier<ReadOutcome> service = () -> {
+            ReadOutcome outcome = store.store.readShadow(item);
             if (outcome instanceof ReadOutcome.Answered answered) {
                 checks.shadow(item, answered);
             }
-            answer.accept(outcome);
-        });
-        cluster.network.call(trip, service, outcome -> thenNext(), code -> thenNext());
-    }
-
-    void hasRead(ItemId item) {
-        if (finishing) {
-            toReadFinally.remove(item);
-        }
-        thenNext();
-    }
-
-    void hasNotRead() {
-        if (finishing) {
-            later(FINAL_RETRY_MICROS, this::next);
-        } else {
-            thenNext();
-        }
-    }
-
-    void hasWritten() {
-        thenNext();
-    }
-
-    /** Whether the reply does not come through, so that the client will ask again. */
-    boolean loses(WriteOperation operation, WriteOperation.Write write, int tries) {
-        boolean lost = tries < MAX_TRIES && world.dice.chance(world.profile().lostReply());
-        if (lost) {
-            cluster.met(operation.item(), Fault.REPLY_LOST);
-            world.story.log(() ->
-                    name + " does not get the reply to operation " + write.id().low());
-            again(write, tries);
-        }
-        return lost;
-    }
-
-    void hasNotWritten(WriteOperation.Write write, int tries) {
-        if (tries < MAX_TRIES && world.dice.chance(0.7)) {
-            again(write, tries);
-        } else {
-            thenNext();
-        }
-    }
-
-    private void again(WriteOperation.Write write, int tries) {
-        later(world.dice.between(1_000, MAX_RETRY_MICROS), () -> attempt(write, tries + 1));
-    }
-
-    @Override
-    public String toString() {
-        return name;
+            return outcome;
+        };
+        ask(store.node, "read shadow", service, outcome -> thenNext()).onFailure(code -> thenNext());
     }
 }

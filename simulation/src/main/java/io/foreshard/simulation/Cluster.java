@@ -8,7 +8,7 @@ import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
-import io.foreshard.simulation.ModelEtcd.Compare;
+import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.simulation.ModelEtcd.Write;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +22,6 @@ import java.util.stream.Stream;
 /** Everything that runs in one seed, put together. Mutable; belongs to one thread. */
 final class Cluster {
 
-    private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
-    private static final String LOCK = "lock/";
-
     final World world;
     final Network network;
     final ModelEtcd etcd;
@@ -34,8 +31,8 @@ final class Cluster {
     final Chaos chaos;
     final Planner planner;
     final Invariants invariants;
-    private final Map<ItemId, Truth> truths = new LinkedHashMap<>();
-    private final Map<PartitionId, StoreServer> stores = new LinkedHashMap<>();
+    final Map<ItemId, Truth> truths = new LinkedHashMap<>();
+    final List<StoreServer> stores = new ArrayList<>();
     final List<ChangeFeed> feeds;
     final List<ModelExecutor> executors;
     private final List<Client> clients = new ArrayList<>();
@@ -51,22 +48,18 @@ final class Cluster {
         List<PartitionId> partitions = IntStream.rangeClosed(1, dice.chance(0.5) ? 2 : 3)
                 .mapToObj(i -> new PartitionId("store-" + i))
                 .toList();
-        DefaultRule rule = new DefaultRule(partitions, 1);
-        this.map = new ShardMapView(etcd, rule);
-        this.invariants = new Invariants(world, truths, map, etcd);
+        this.map = new ShardMapView(etcd, new DefaultRule(partitions, 1));
+        this.invariants = new Invariants(this);
         this.protocol = new MigrationProtocol(limits(dice));
-        partitions.forEach(id -> stores.put(id, newStore(id, rule)));
-        invariants.watch(stores());
+        partitions.forEach(id -> stores.add(new StoreServer(this, skewedNode(id.name()))));
         assignItems(dice, partitions);
         addRows(dice);
         this.chaos = new Chaos(this);
         this.planner = new Planner(this);
         this.executors = IntStream.rangeClosed(1, dice.chance(0.7) ? 2 : 3)
-                .mapToObj(i -> new ModelExecutor(this, new Node("executor-" + i, skew())))
+                .mapToObj(i -> new ModelExecutor(this, skewedNode("executor-" + i)))
                 .toList();
-        this.feeds = stores().stream()
-                .map(store -> new ChangeFeed(world, network, store))
-                .toList();
+        this.feeds = stores.stream().map(store -> new ChangeFeed(this, store)).toList();
         addClients(dice);
         addAssigners(dice);
         addShoppers(dice);
@@ -84,15 +77,9 @@ final class Cluster {
                 (int) dice.between(1, 4));
     }
 
-    private long skew() {
-        long most = world.profile().skewMillis();
-        return world.dice.between(-most, most);
-    }
-
-    private StoreServer newStore(PartitionId id, DefaultRule rule) {
-        StoreServer store = new StoreServer(world, id, skew(), RETRY_WINDOW, new StoreRules(world.bug), invariants);
-        store.initialize(rule);
-        return store;
+    private Node skewedNode(String name) {
+        long max = world.profile().skewMillis();
+        return new Node(name, world.dice.between(-max, max));
     }
 
     /** Some customers live where an entry says, the others where the rule does. */
@@ -102,8 +89,8 @@ final class Cluster {
             ItemId item = new ItemId("customer" + dice.below(1_000), "item");
             if (dice.chance(0.4)) {
                 Home home = new Home(dice.pick(partitions), etcd.revision() + 1);
-                etcd.transact(List.of(), List.of(Write.put(ShardMapView.customerKey(item), home)));
-                stores().forEach(store -> store.store.assignCustomer(item.customerId(), home));
+                etcd.transact(List.of(), Write.put(ShardMapView.customerKey(item), home));
+                stores.forEach(store -> store.store.assignCustomer(item.customerId(), home));
             }
             truths.put(item, new Truth(item, map.home(item)));
         }
@@ -114,7 +101,7 @@ final class Cluster {
         if (dice.chance(0.3)) {
             ItemId item = ModelRows.of("buyer" + dice.below(1_000));
             Home home = map.home(item);
-            stores().forEach(store -> store.store.adopt(item, store.id().equals(home.partition())));
+            stores.forEach(store -> store.store.item(item).adoptRows(store.id().equals(home.partition())));
             truths.put(item, new Truth(item, home));
         }
     }
@@ -123,7 +110,7 @@ final class Cluster {
         for (ItemId item : truths.keySet()) {
             long count = ModelRows.isOf(item) ? dice.between(1, 3) : 0;
             for (int i = 1; i <= count; i++) {
-                shoppers.add(new Shopper(this, new Node("application-" + i, skew()), item, i));
+                shoppers.add(new Shopper(this, skewedNode("application-" + i), item, i));
             }
         }
     }
@@ -131,10 +118,10 @@ final class Cluster {
     private void addClients(Dice dice) {
         int sidecars = (int) dice.between(1, 2);
         for (int i = 1; i <= sidecars; i++) {
-            Sidecar sidecar = new Sidecar(this, new Node("sidecar-" + i, skew()));
+            Sidecar sidecar = new Sidecar(this, skewedNode("sidecar-" + i));
             long connections = dice.between(1, 3);
             for (int j = 1; j <= connections; j++) {
-                clients.add(new Client(this, sidecar, "client-" + i + "." + j));
+                clients.add(new Client(sidecar, "client-" + i + "." + j));
             }
         }
     }
@@ -170,7 +157,7 @@ final class Cluster {
 
     /** Whether everything that has begun has ended. */
     boolean isQuiet() {
-        return etcd.range("mig/").isEmpty()
+        return records().isEmpty()
                 && !Assigner.isUnderWay(etcd)
                 && requests.isWorkedOff()
                 && clients.stream().allMatch(Client::isFinished)
@@ -180,17 +167,13 @@ final class Cluster {
     /** What has not ended. */
     String unfinished() {
         return "records "
-                + etcd.range("mig/").values().stream().map(EtcdRecords::decode).toList() + ", requests worked off: "
+                + records() + ", requests worked off: "
                 + requests.isWorkedOff() + ", clients unfinished: "
                 + clients.stream().filter(client -> !client.isFinished()).count();
     }
 
-    List<StoreServer> stores() {
-        return List.copyOf(stores.values());
-    }
-
     StoreServer store(PartitionId id) {
-        return Optional.ofNullable(stores.get(id)).orElseThrow();
+        return stores.get(map.rule().partitions().indexOf(id));
     }
 
     List<ItemId> items() {
@@ -206,67 +189,43 @@ final class Cluster {
         return Optional.ofNullable(truths.get(item)).orElseThrow();
     }
 
-    /** In which state the migration of an item is, if there is one. */
-    Optional<MigrationState> stateOf(ItemId item) {
+    /** A fault that concerns an item counts for the state of its migration, if there is one. */
+    void met(ItemId item, Fault fault) {
         Optional<MigrationState> running = executors.stream()
-                .flatMap(executor -> Optional.ofNullable(executor.running.get(item)).stream())
+                .flatMap(executor -> Stream.ofNullable(executor.running.get(item)))
                 .map(attempt -> attempt.migration().state())
                 .findFirst();
-        return running.or(() -> etcd.get(EtcdRecords.recordKey(item))
-                .map(entry -> EtcdRecords.decode(entry).record().state()));
+        world.met(running.or(() -> record(item).map(stored -> stored.record().state())), fault);
     }
 
-    /** A fault that concerns an item. */
-    void met(ItemId item, Fault fault) {
-        world.met(stateOf(item), fault);
+    /** As often as the profile says, a client uses any home that the item ever had. */
+    Optional<Home> staleHome(ItemId item) {
+        if (!world.dice.chance(world.profile().staleMap())) {
+            return Optional.empty();
+        }
+        met(item, Fault.STALE_MAP_USED);
+        return Optional.of(world.dice.pick(truth(item).homes()));
+    }
+
+    /** As etcd holds it at this moment. */
+    Optional<StoredRecord> record(ItemId item) {
+        return etcd.get(EtcdRecords.PREFIX + item.key(), StoredRecord.class);
+    }
+
+    List<StoredRecord> records() {
+        return etcd.range(EtcdRecords.PREFIX, StoredRecord.class);
     }
 
     private void watchMissed(String key) {
-        world.story.log(() -> "a watcher misses a change of " + key);
+        world.log(() -> "a watcher misses a change of " + key);
         items().stream().filter(item -> key.endsWith(item.key())).forEach(item -> met(item, Fault.WATCH_LOST));
     }
 
     /** Where a shadow of the item is on probation, as the records say. */
     Optional<PartitionId> shadowOf(ItemId item) {
-        return etcd.get(EtcdRecords.recordKey(item))
-                .map(entry -> EtcdRecords.decode(entry).record())
+        return record(item)
+                .map(StoredRecord::record)
                 .filter(record -> record.state() == MigrationState.SHADOWING)
                 .map(MigrationRecord::target);
-    }
-
-    Optional<ItemId> itemOfMapKey(String key) {
-        return truths.keySet().stream()
-                .filter(item -> ShardMapView.itemKey(item).equals(key))
-                .findFirst();
-    }
-
-    /** Takes the lock of an item under a lease, or renews one of the same executor. */
-    boolean tryLock(ItemId item, String executor, long lease) {
-        String key = LOCK + item.key();
-        Optional<ModelEtcd.Entry> held = etcd.get(key);
-        boolean free = held.isEmpty() || held.get().value().equals(executor);
-        return free
-                && etcd.isAlive(lease)
-                && etcd.transact(
-                        List.of(new Compare(key, etcd.modified(key))),
-                        List.of(new Write(key, Optional.of(executor), lease)));
-    }
-
-    boolean unlock(ItemId item, String executor) {
-        String key = LOCK + item.key();
-        Optional<ModelEtcd.Entry> held = etcd.get(key);
-        return held.isPresent()
-                && held.get().value().equals(executor)
-                && etcd.transact(List.of(new Compare(key, held.get().modified())), List.of(Write.delete(key)));
-    }
-
-    /** Items with a record whose lock is gone, or held by this executor. */
-    List<ItemId> orphans(String executor) {
-        Stream<ItemId> items = etcd.range("mig/").values().stream()
-                .map(entry -> EtcdRecords.decode(entry).record().item());
-        return items.filter(item -> etcd.get(LOCK + item.key())
-                        .filter(held -> !held.value().equals(executor))
-                        .isEmpty())
-                .toList();
     }
 }

@@ -2,184 +2,153 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.simulation.ModelEtcd.Compare;
 import io.foreshard.simulation.ModelEtcd.Write;
-import io.foreshard.simulation.Network.Trip;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * The migration records as one executor reaches them: the same reads and transactions as the real client's, over the model
- * network. Each call answers with a signal for the ticket. Mutable; belongs to one thread.
+ * The migration record of an item as one executor reaches it: the same reads and transactions as the real client's, over the model
+ * network. Each call answers with a signal for the ticket. Belongs to one thread.
  */
-final class EtcdRecords {
+final class EtcdRecords extends Actor {
 
-    private static final long TIMEOUT_MICROS = 250_000;
+    static final String PREFIX = "mig/";
 
-    private final Cluster cluster;
-    private final World world;
-    private final ModelEtcd etcd;
-    private final ShardMapView map;
-    private final Node self;
+    private final ModelEtcd etcd = cluster.etcd;
+    private final ItemId item;
+    private final String key;
+    private final long ticket;
+    private final MigrationState state;
+    private final Consumer<Signal> reply;
 
-    /** What is kept under the key of a record. */
-    private record Kept(MigrationRecord record, long epoch) {}
+    /** Map and record at one moment. */
+    private record View(Home home, List<Compare> mapUnchanged, Optional<StoredRecord> record) {}
 
-    EtcdRecords(Cluster cluster, Node self) {
-        this.cluster = cluster;
-        this.world = cluster.world;
-        this.etcd = cluster.etcd;
-        this.map = cluster.map;
-        this.self = self;
+    EtcdRecords(Actor caller, ItemId item, long ticket, MigrationState state, Consumer<Signal> reply) {
+        super(caller.cluster, caller.node);
+        this.item = item;
+        this.key = PREFIX + item.key();
+        this.ticket = ticket;
+        this.state = state;
+        this.reply = reply;
     }
 
-    /** What a call is for. */
-    record Asked(long ticket, MigrationState state, Consumer<Signal> reply) {}
-
-    void create(MigrationRecord record, Asked asked) {
-        ItemId item = record.item();
-        call("read map and record", asked, () -> new Before(map.locate(item), stored(item)), before -> {
-            if (before.record().isPresent()) {
-                asked.reply().accept(new Signal.Seen(asked.ticket(), before.record()));
-            } else if (!before.located().home().equals(record.sourceHome())) {
-                asked.reply().accept(declined(asked, before.located().home()));
+    void create(MigrationRecord record) {
+        askEtcd("read map and record", this::view, before -> {
+            if (before.record().isEmpty() && before.home().equals(record.sourceHome())) {
+                request("create record", () -> create(record, before));
             } else {
-                call("create record", asked, () -> create(record, before, asked), asked.reply());
+                reply.accept(refusal(before, 0));
             }
         });
     }
 
-    private record Before(ShardMapView.Located located, Optional<StoredRecord> record) {}
+    private Signal create(MigrationRecord record, View before) {
+        long epoch = 1
+                + (world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() : etcd.revision());
+        return isAt(0) && etcd.transact(before.mapUnchanged(), put(record, epoch)) ? persisted() : refusal(view(), 0);
+    }
 
-    private Signal create(MigrationRecord record, Before before, Asked asked) {
-        ItemId item = record.item();
-        List<Compare> compares = new ArrayList<>(before.located().unchanged());
-        compares.add(new Compare(recordKey(item), 0));
-        long epoch =
-                world.has(Bug.EPOCH_REUSED_AFTER_ABORT) ? record.sourceHome().epoch() + 1 : etcd.revision() + 1;
-        if (etcd.transact(compares, List.of(Write.put(recordKey(item), new Kept(record, epoch))))) {
-            return persisted(item, asked);
+    void persist(MigrationRecord record, long epoch, long revision) {
+        if (record.state() == MigrationState.ABORTING && world.has(Bug.THAW_WITHOUT_CAS)) {
+            after(0, () -> reply.accept(new Signal.Persisted(ticket, new StoredRecord(record, epoch, revision))));
+            return;
         }
-        return stored(item).isPresent()
-                ? new Signal.Seen(asked.ticket(), stored(item))
-                : declined(asked, map.home(item));
+        request("write record " + record.state(), () -> swap(revision, put(record, epoch)) ? persisted() : seen());
     }
 
-    void persist(MigrationRecord record, long epoch, long revision, Asked asked) {
-        call("write record " + record.state(), asked, () -> replace(record, epoch, revision, asked), asked.reply());
-    }
-
-    private Signal replace(MigrationRecord record, long epoch, long revision, Asked asked) {
-        ItemId item = record.item();
-        boolean done = etcd.transact(
-                List.of(new Compare(recordKey(item), revision)),
-                List.of(Write.put(recordKey(item), new Kept(record, epoch))));
-        return done ? persisted(item, asked) : new Signal.Seen(asked.ticket(), stored(item));
-    }
-
-    void commit(MigrationRecord committed, long revision, Home newHome, Asked asked) {
-        ItemId item = committed.item();
-        call("read map and record", asked, () -> new Before(map.locate(item), stored(item)), before -> {
-            if (!before.located().home().equals(committed.sourceHome())) {
-                asked.reply()
-                        .accept(lost(before.record(), revision, before.located().home(), asked));
+    void commit(Effect.Commit commit) {
+        askEtcd("read map and record", this::view, before -> {
+            if (before.home().equals(commit.record().sourceHome())) {
+                request("commit", () -> commit(commit, before));
             } else {
-                call(
-                        "commit",
-                        asked,
-                        () -> commit(committed, new Decision(revision, newHome, before.located()), asked),
-                        asked.reply());
+                reply.accept(refusal(before, commit.revision()));
             }
         });
     }
 
-    private record Decision(long revision, Home newHome, ShardMapView.Located seen) {}
-
-    private Signal commit(MigrationRecord committed, Decision decision, Asked asked) {
-        ItemId item = committed.item();
-        List<Compare> compares = new ArrayList<>(decision.seen().unchanged());
-        if (!world.has(Bug.COMMIT_WITHOUT_CLAIM)) {
-            compares.add(new Compare(recordKey(item), decision.revision()));
+    private Signal commit(Effect.Commit commit, View before) {
+        Home home = commit.newHome();
+        Write entry = Write.put(ShardMapView.itemKey(item), home);
+        boolean claimed = isAt(commit.revision()) || world.has(Bug.COMMIT_WITHOUT_CLAIM);
+        if (!claimed || !etcd.transact(before.mapUnchanged(), entry, put(commit.record(), home.epoch()))) {
+            return refusal(view(), commit.revision());
         }
-        Home newHome = decision.newHome();
-        boolean done = etcd.transact(
-                compares,
-                List.of(
-                        Write.put(ShardMapView.itemKey(item), newHome),
-                        Write.put(recordKey(item), new Kept(committed, newHome.epoch()))));
-        if (done) {
-            cluster.invariants.committed(committed, newHome);
-            cluster.planner.onCommit(committed, newHome);
-            return persisted(item, asked);
-        }
-        return lost(stored(item), decision.revision(), map.home(item), asked);
+        cluster.invariants.committed(commit.record(), home);
+        cluster.planner.onCommit(commit.record(), home);
+        return persisted();
     }
 
-    private static Signal lost(Optional<StoredRecord> current, long revision, Home home, Asked asked) {
-        boolean same = current.filter(record -> record.revision() == revision).isPresent();
-        return same ? declined(asked, home) : new Signal.Seen(asked.ticket(), current);
+    void remove(long revision) {
+        request("remove record", () -> {
+            Optional<StoredRecord> before = cluster.record(item);
+            if (!swap(revision, Write.delete(key))) {
+                return seen();
+            }
+            before.ifPresent(cluster.invariants::removed);
+            return new Signal.Removed(ticket);
+        });
     }
 
-    private static Signal declined(Asked asked, Home home) {
-        return new Signal.Declined(asked.ticket(), "the map names " + home);
+    void read() {
+        request("read record", this::seen);
     }
 
-    void remove(ItemId item, long revision, Asked asked) {
-        call("remove record", asked, () -> remove(item, revision, asked.ticket()), asked.reply());
+    private void request(String what, Supplier<Signal> atEtcd) {
+        askEtcd(what, atEtcd, reply).acceptLate();
     }
 
-    private Signal remove(ItemId item, long revision, long ticket) {
-        Optional<StoredRecord> before = stored(item);
-        boolean done =
-                etcd.transact(List.of(new Compare(recordKey(item), revision)), List.of(Write.delete(recordKey(item))));
-        if (!done) {
-            return new Signal.Seen(ticket, before);
-        }
-        before.ifPresent(cluster.invariants::removed);
-        return new Signal.Removed(ticket);
+    private View view() {
+        return new View(cluster.map.home(item), cluster.map.unchanged(item), cluster.record(item));
     }
 
-    void get(ItemId item, Asked asked) {
-        call("read record", asked, () -> new Signal.Seen(asked.ticket(), stored(item)), asked.reply());
+    /** @param revision 0 for no record */
+    private boolean isAt(long revision) {
+        return etcd.unchanged(key).modified() == revision;
     }
 
-    private Signal persisted(ItemId item, Asked asked) {
-        StoredRecord now = stored(item).orElseThrow();
-        cluster.invariants.written(now);
-        return new Signal.Persisted(asked.ticket(), now);
+    private boolean swap(long revision, Write write) {
+        return etcd.transact(List.of(new Compare(key, revision)), write);
     }
 
-    /** The record as etcd holds it at this moment. */
-    Optional<StoredRecord> stored(ItemId item) {
-        return etcd.get(recordKey(item)).map(EtcdRecords::decode);
+    /** For the very next transaction, whose revision it carries. */
+    private Write put(MigrationRecord record, long epoch) {
+        return Write.put(key, new StoredRecord(record, epoch, etcd.revision() + 1));
     }
 
-    static StoredRecord decode(ModelEtcd.Entry entry) {
-        Kept kept = (Kept) entry.value();
-        return new StoredRecord(kept.record(), kept.epoch(), entry.modified());
+    /** If the record is at the expected revision, it was the map that did not allow it. */
+    private Signal refusal(View view, long revision) {
+        return view.record().map(StoredRecord::revision).orElse(0L) == revision
+                ? new Signal.Declined(ticket, "the map names " + view.home())
+                : new Signal.Seen(ticket, view.record());
     }
 
-    static String recordKey(ItemId item) {
-        return "mig/" + item.key();
+    private Signal seen() {
+        return new Signal.Seen(ticket, cluster.record(item));
     }
 
-    private <R> void call(String what, Asked asked, java.util.function.Supplier<R> at, Consumer<? super R> then) {
-        Trip trip = new Trip(self, etcd.node, what, Optional.of(asked.state()), TIMEOUT_MICROS);
-        cluster.network.<R>call(
-                trip,
-                answer -> answer.accept(at.get()),
-                then::accept,
-                late -> {
-                    if (late instanceof Signal) {
-                        then.accept(late);
-                    }
-                },
-                code -> asked.reply().accept(new Signal.Failed(asked.ticket(), "etcd: " + code)));
+    private Signal persisted() {
+        StoredRecord stored = cluster.record(item).orElseThrow();
+        cluster.invariants.written(stored);
+        return new Signal.Persisted(ticket, stored);
+    }
+
+    @Override
+    void onNoAnswer(Node to, String what, Code code) {
+        reply.accept(new Signal.Failed(ticket, "etcd: " + code));
+    }
+
+    @Override
+    Optional<MigrationState> state() {
+        return Optional.of(state);
     }
 }

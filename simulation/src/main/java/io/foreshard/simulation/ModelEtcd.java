@@ -2,14 +2,12 @@ package io.foreshard.simulation;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A model of etcd: revisions, transactions that compare mod-revisions, leases with a time to live, watches that may miss
@@ -17,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ModelEtcd {
 
+    static final long LEASE_MICROS = 2_000_000;
     private static final long MAX_WATCH_DELAY_MICROS = 30_000;
     private static final long SWEEP_MICROS = 100_000;
 
@@ -24,14 +23,13 @@ final class ModelEtcd {
     private final Consumer<String> missed;
     final Node node = new Node("etcd", 0);
     private final NavigableMap<String, Entry> entries = new TreeMap<>();
-    private final Map<Long, Lease> leases = new HashMap<>();
+    private final Map<Long, Long> leaseEndsMicros = new HashMap<>();
     private final List<Watch> watches = new ArrayList<>();
     private long revision = 1;
     private long lastLease;
-    private int changes;
 
     /** @param lease 0 for none */
-    record Entry(Object value, long created, long modified, long lease) {}
+    private record Entry(Object value, long modified, long lease) {}
 
     /** The key must be at this mod-revision; 0 says that it must not be there. */
     record Compare(String key, long modified) {}
@@ -47,47 +45,43 @@ final class ModelEtcd {
         }
     }
 
-    private record Lease(long ttlMicros, long endsMicros) {}
-
     private record Watch(Node node, String prefix, Consumer<String> listener) {}
 
     /** @param missed called with a key whose change a watcher missed */
     ModelEtcd(World world, Consumer<String> missed) {
         this.world = world;
         this.missed = missed;
-        sweepLater();
+        sweep();
     }
 
     long revision() {
         return revision;
     }
 
-    /** How often anything was changed: to see whether something was. */
-    int changes() {
-        return changes;
+    <T> Optional<T> get(String key, Class<T> type) {
+        return Optional.ofNullable(entries.get(key)).map(entry -> type.cast(entry.value()));
     }
 
-    Optional<Entry> get(String key) {
-        return Optional.ofNullable(entries.get(key));
+    /** Holds as long as the key stays what it is now. */
+    Compare unchanged(String key) {
+        Entry entry = entries.get(key);
+        return new Compare(key, entry == null ? 0 : entry.modified());
     }
 
-    long modified(String key) {
-        @Nullable Entry entry = entries.get(key);
-        return entry == null ? 0 : entry.modified();
-    }
-
-    /** All keys that begin with this, in their order. */
-    NavigableMap<String, Entry> range(String prefix) {
-        return new TreeMap<>(entries.subMap(prefix, true, prefix + Character.MAX_VALUE, false));
+    /** The values of all keys that begin with this, in their order. */
+    <T> List<T> range(String prefix, Class<T> type) {
+        return entries.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
+                .map(entry -> type.cast(entry.value()))
+                .toList();
     }
 
     /** Writes all if all compares hold. */
-    boolean transact(List<Compare> compares, List<Write> writes) {
-        if (compares.stream().anyMatch(compare -> modified(compare.key()) != compare.modified())) {
+    boolean transact(List<Compare> compares, Write... writes) {
+        if (compares.stream().anyMatch(compare -> !compare.equals(unchanged(compare.key())))) {
             return false;
         }
         revision++;
-        writes.forEach(this::write);
+        List.of(writes).forEach(this::write);
         return true;
     }
 
@@ -95,15 +89,12 @@ final class ModelEtcd {
         if (write.value().isEmpty()) {
             entries.remove(write.key());
         } else {
-            @Nullable Entry before = entries.get(write.key());
-            long created = before == null ? revision : before.created();
-            entries.put(write.key(), new Entry(write.value().get(), created, revision, write.lease()));
+            entries.put(write.key(), new Entry(write.value().get(), revision, write.lease()));
         }
         changed(write.key());
     }
 
     private void changed(String key) {
-        changes++;
         for (Watch watch : watches) {
             if (!key.startsWith(watch.prefix()) || !watch.node.isUp()) {
                 continue;
@@ -126,64 +117,60 @@ final class ModelEtcd {
         watches.removeIf(watch -> watch.node == watcher);
     }
 
-    long grant(long ttlMicros) {
-        leases.put(++lastLease, new Lease(ttlMicros, world.scheduler.nowMicros() + ttlMicros));
+    long grant() {
+        leaseEndsMicros.put(++lastLease, world.scheduler.nowMicros() + LEASE_MICROS);
         return lastLease;
     }
 
     /** False if it is gone. */
     boolean keepAlive(long lease) {
-        return leases.computeIfPresent(
-                        lease,
-                        (id, held) -> new Lease(held.ttlMicros(), world.scheduler.nowMicros() + held.ttlMicros()))
-                != null;
+        return leaseEndsMicros.replace(lease, world.scheduler.nowMicros() + LEASE_MICROS) != null;
     }
 
-    boolean isAlive(long lease) {
-        return leases.containsKey(lease);
+    /** Takes a lock under a lease, or renews one of the same holder. */
+    boolean tryLock(String key, String holder, long lease) {
+        return isFreeFor(key, holder)
+                && leaseEndsMicros.containsKey(lease)
+                && transact(List.of(), new Write(key, Optional.of(holder), lease));
+    }
+
+    boolean unlock(String key, String holder) {
+        return entries.containsKey(key) && isFreeFor(key, holder) && transact(List.of(), Write.delete(key));
+    }
+
+    boolean isFreeFor(String key, String holder) {
+        return get(key, String.class).map(holder::equals).orElse(true);
     }
 
     /** It stops answering for a while. Leases do not run out meanwhile: a new leader gives all of them their time anew. */
     void outage(long micros) {
         node.crash();
-        Node wire = new Node("power", 0);
-        world.scheduler.after(micros, wire, this::recover);
-    }
-
-    void recover() {
-        if (!node.isUp()) {
+        world.scheduler.after(micros, new Node("power", 0), () -> {
             node.start();
-            world.story.log(() -> "etcd is back");
-            leases.keySet().forEach(this::keepAlive);
-            sweepLater();
-        }
-    }
-
-    private void sweepLater() {
-        world.scheduler.after(SWEEP_MICROS, node, this::sweep);
+            world.log(() -> "etcd is back");
+            leaseEndsMicros.keySet().forEach(this::keepAlive);
+            sweep();
+        });
     }
 
     private void sweep() {
-        long now = world.scheduler.nowMicros();
-        for (Iterator<Map.Entry<Long, Lease>> all = leases.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Long, Lease> next = all.next();
-            if (next.getValue().endsMicros() <= now) {
-                all.remove();
-                expire(next.getKey());
-            }
-        }
-        sweepLater();
+        List<Long> ended = leaseEndsMicros.entrySet().stream()
+                .filter(lease -> lease.getValue() <= world.scheduler.nowMicros())
+                .map(Map.Entry::getKey)
+                .toList();
+        ended.forEach(this::expire);
+        world.scheduler.after(SWEEP_MICROS, node, this::sweep);
     }
 
     private void expire(long lease) {
+        leaseEndsMicros.remove(lease);
         List<String> keys = entries.entrySet().stream()
                 .filter(entry -> entry.getValue().lease() == lease)
                 .map(Map.Entry::getKey)
                 .toList();
-        world.story.log(() -> "etcd: lease " + lease + " has run out, with " + keys);
+        world.log(() -> "etcd: lease " + lease + " has run out, with " + keys);
         if (!keys.isEmpty()) {
-            revision++;
-            keys.forEach(key -> write(Write.delete(key)));
+            transact(List.of(), keys.stream().map(Write::delete).toArray(Write[]::new));
         }
     }
 }

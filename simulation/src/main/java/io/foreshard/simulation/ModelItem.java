@@ -1,15 +1,22 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemSnapshot.AppliedOperation;
 import io.foreshard.core.store.ItemValue.RowsValue;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.MutationResult;
+import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.ReadOutcome;
+import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
+import io.foreshard.core.store.WriteOutcome.Accepted;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +24,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** What a model store holds of one item. Mutable; guarded by its store. */
 final class ModelItem {
 
+    final ItemId id;
+    private final UnaryOperator<OwnerRecord> inheritance;
     private OwnerRecord own = OwnerRecord.NONE;
     private ItemContent content = ItemContent.ABSENT;
     private long version;
@@ -30,20 +40,36 @@ final class ModelItem {
     /** In place of a content, if it is the item of a table group. */
     private Optional<ModelRows> rows = Optional.empty();
 
-    /** Rows are here from the start. */
-    void adopt(ModelRows adopted, boolean atHome) {
-        rows = Optional.of(adopted);
+    ModelItem(ItemId id, UnaryOperator<OwnerRecord> inheritance) {
+        this.id = id;
+        this.inheritance = inheritance;
+    }
+
+    /** @param atHome whether the customer's rows are here at first */
+    void adoptRows(boolean atHome) {
+        rows = Optional.of(ModelRows.NONE);
         version = atHome ? 1 : 0;
     }
 
-    Optional<ModelRows> rows() {
-        return rows;
+    ModelRows rows() {
+        return rows.orElseThrow();
     }
 
-    void buy(long order) {
-        Set<Long> orders = new TreeSet<>(rows.orElseThrow().orders());
+    /** Whether a transaction of an application may write the rows: it carries no epoch, so the role alone decides. */
+    boolean admitsRows() {
+        return effective().role() == Role.OWNER;
+    }
+
+    /** The end of an admitted transaction; returns all orders that it saw, its own included. */
+    ModelRows buy(long order) {
+        Set<Long> orders = new TreeSet<>(rows().orders());
         orders.add(order);
         rows = Optional.of(new ModelRows(orders));
+        return rows();
+    }
+
+    OwnerRecord effective() {
+        return inheritance.apply(own);
     }
 
     OwnerRecord own() {
@@ -59,30 +85,39 @@ final class ModelItem {
         return version;
     }
 
-    long shadowAsOfMillis() {
-        return shadowAsOfMillis;
-    }
-
     long shadowReads() {
         return shadowReads;
     }
 
-    Optional<AppliedOperation> operation(OperationId id) {
-        return Optional.ofNullable(operations.get(id));
+    ReadOutcome readShadow(long nowMillis) {
+        if (own.role() != Role.SHADOW) {
+            return new ReadOutcome.Refused(new Refusal.AskMap());
+        }
+        shadowReads++;
+        return read(nowMillis, OptionalLong.of(shadowAsOfMillis));
     }
 
-    void countShadowRead() {
-        shadowReads++;
+    ReadOutcome read(long nowMillis, OptionalLong asOfMillis) {
+        ItemContent current = content.at(nowMillis);
+        return new ReadOutcome.Answered(current.value(), version, current.expiresAtMillis(), asOfMillis);
     }
 
     void becomeOwnedBy(OwnerRecord record) {
         own = record;
     }
 
-    void write(ItemContent changed, AppliedOperation operation) {
-        content = changed;
-        version = operation.version();
-        operations.put(operation.id(), operation);
+    Accepted write(OperationId operation, Mutation mutation, long now) {
+        AppliedOperation known = operations.get(operation);
+        if (known != null) {
+            return new Accepted(known.reply(), known.version(), content.at(now).expiresAtMillis(), true);
+        }
+        MutationResult result = MutationRules.apply(mutation, content, now);
+        if (result.change().isPresent()) {
+            content = result.change().get();
+            version++;
+            operations.put(operation, new AppliedOperation(operation, now, version, result.reply()));
+        }
+        return new Accepted(result.reply(), version, content.at(now).expiresAtMillis(), false);
     }
 
     void obey(CommandRules.Decision decision, StoreCommand command) {

@@ -5,6 +5,7 @@ import io.foreshard.core.store.StoreException.Code;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -18,7 +19,7 @@ final class Network {
 
     private final World world;
     private final Node wire = new Node("wire", 0);
-    private final Map<String, Long> cutUntilMicros = new HashMap<>();
+    private final Map<Set<Node>, Long> cutUntilMicros = new HashMap<>();
 
     Network(World world) {
         this.world = world;
@@ -38,23 +39,21 @@ final class Network {
 
     /** Nothing passes between the two for a while. */
     void cut(Node one, Node other, long untilMicros) {
-        cutUntilMicros.put(link(one, other), untilMicros);
-        world.story.log(() -> "link " + one + " - " + other + " is cut until " + untilMicros / 1_000 + " ms");
+        cutUntilMicros.put(Set.of(one, other), untilMicros);
+        world.log(() -> "link " + one + " - " + other + " is cut until " + untilMicros / 1_000 + " ms");
     }
 
     void healAll() {
         cutUntilMicros.clear();
     }
 
-    /** Ignores what comes late. */
-    <R> void call(Trip trip, Service<R> service, Consumer<R> answered, Consumer<Code> failed) {
-        call(trip, service, answered, ignored -> {}, failed);
-    }
-
-    /** @param late gets answers that come after the failure, or again */
-    <R> void call(Trip trip, Service<R> service, Consumer<R> answered, Consumer<R> late, Consumer<Code> failed) {
-        Call<R> call = new Call<>(trip, answered, late, failed);
-        world.scheduler.after(trip.timeoutMicros(), trip.from(), call::timeout);
+    <R> void send(Trip trip, Service<R> service, Call<R> call) {
+        world.scheduler.after(trip.timeoutMicros(), trip.from(), () -> {
+            if (!call.over) {
+                met(trip, "", Fault.TIMED_OUT);
+                call.failed(Code.OUTCOME_UNKNOWN);
+            }
+        });
         transmit(trip, wire, "", () -> arrive(trip, service, call));
     }
 
@@ -97,52 +96,48 @@ final class Network {
 
     private boolean isCut(Trip trip) {
         return !cutUntilMicros.isEmpty()
-                && cutUntilMicros.getOrDefault(link(trip.from(), trip.to()), 0L) > world.scheduler.nowMicros();
-    }
-
-    private static String link(Node one, Node other) {
-        return one.name().compareTo(other.name()) < 0
-                ? one.name() + "|" + other.name()
-                : other.name() + "|" + one.name();
+                && cutUntilMicros.getOrDefault(Set.of(trip.from(), trip.to()), 0L) > world.scheduler.nowMicros();
     }
 
     private void met(Trip trip, String leg, Fault fault) {
         world.met(trip.state(), fault);
-        world.story.log(() -> fault + ": " + trip.from() + " -> " + trip.to() + " " + trip.what() + leg);
+        world.log(() -> fault + ": " + trip.from() + " -> " + trip.to() + " " + trip.what() + leg);
     }
 
-    private final class Call<R> {
+    /** The sender's side of a request that is on its way. */
+    static final class Call<R> {
 
-        private final Trip trip;
         private final Consumer<R> answered;
-        private final Consumer<R> late;
-        private final Consumer<Code> failed;
+        private Consumer<Code> failed;
+        private boolean acceptsLate;
         private boolean over;
 
-        Call(Trip trip, Consumer<R> answered, Consumer<R> late, Consumer<Code> failed) {
-            this.trip = trip;
+        Call(Consumer<R> answered, Consumer<Code> failed) {
             this.answered = answered;
-            this.late = late;
             this.failed = failed;
         }
 
-        void answered(R result) {
-            Consumer<R> then = over ? late : answered;
-            over = true;
-            then.accept(result);
+        void onFailure(Consumer<Code> handler) {
+            failed = handler;
         }
 
-        void failed(Code code) {
-            if (!over) {
+        /** Answers that come after the failure, or again, are passed on too. */
+        Call<R> acceptLate() {
+            acceptsLate = true;
+            return this;
+        }
+
+        private void answered(R result) {
+            if (!over || acceptsLate) {
                 over = true;
-                failed.accept(code);
+                answered.accept(result);
             }
         }
 
-        void timeout() {
+        private void failed(Code code) {
             if (!over) {
-                met(trip, "", Fault.TIMED_OUT);
-                failed(Code.OUTCOME_UNKNOWN);
+                over = true;
+                failed.accept(code);
             }
         }
     }

@@ -3,20 +3,16 @@ package io.foreshard.simulation;
 /** A process of the simulated cluster: up or down, perhaps stopped for a while. Mutable; belongs to one thread. */
 final class Node {
 
-    private final String name;
+    final String name;
     private boolean up = true;
     private int incarnation;
     private long pausedUntilMicros;
-    private final long skewMillis;
+    final long skewMillis;
 
     /** @param skewMillis by how much its clock differs from the true time */
     Node(String name, long skewMillis) {
         this.name = name;
         this.skewMillis = skewMillis;
-    }
-
-    String name() {
-        return name;
     }
 
     boolean isUp() {
@@ -26,10 +22,6 @@ final class Node {
     /** Grows with every crash: events of an earlier incarnation are dropped. */
     int incarnation() {
         return incarnation;
-    }
-
-    long skewMillis() {
-        return skewMillis;
     }
 
     long pausedUntilMicros() {

@@ -8,40 +8,33 @@ import java.util.List;
  * Looks, for one incarnation of an executor, for records that no executor works on, when a lock has changed and regularly. Mutable;
  * belongs to one thread.
  */
-final class Recovery {
+final class Recovery extends Actor {
 
     private static final long PERIOD_MICROS = 1_000_000;
     private static final long MAX_WAIT_MICROS = 20_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final ModelExecutor executor;
     private boolean planned;
 
-    Recovery(Cluster cluster, ModelExecutor executor) {
-        this.cluster = cluster;
-        this.world = cluster.world;
+    Recovery(ModelExecutor executor) {
+        super(executor.cluster, executor.node);
         this.executor = executor;
     }
 
     void start() {
-        cluster.etcd.watch(executor.node, "lock/", key -> lookSoon());
-        later(world.dice.between(0, PERIOD_MICROS), this::lookRegularly);
-    }
-
-    private void later(long delayMicros, Runnable task) {
-        world.scheduler.after(delayMicros, executor.node, task);
+        cluster.etcd.watch(node, ModelExecutor.LOCKS, key -> lookSoon());
+        afterBetween(0, PERIOD_MICROS, this::lookRegularly);
     }
 
     private void lookRegularly() {
-        later(PERIOD_MICROS, this::lookRegularly);
+        after(PERIOD_MICROS, this::lookRegularly);
         look();
     }
 
     private void lookSoon() {
         if (!planned) {
             planned = true;
-            later(world.dice.between(0, MAX_WAIT_MICROS), () -> {
+            afterBetween(0, MAX_WAIT_MICROS, () -> {
                 planned = false;
                 look();
             });
@@ -50,28 +43,35 @@ final class Recovery {
 
     /** Whose lock is gone, or ours without our working on it, is taken over. */
     private void look() {
-        if (!executor.hasLease()) {
-            return;
+        if (executor.hasLease()) {
+            executor.askEtcd("list records", this::orphans, found -> found.forEach(this::claim));
+            executor.running.values().forEach(this::dropIfReplaced);
         }
-        executor.call(
-                cluster.etcd.node,
-                "list records",
-                () -> cluster.orphans(executor.node.name()),
-                found -> found.stream()
-                        .filter(item -> !executor.isRunning(item))
-                        .forEach(item -> executor.lock(item, () -> takeOver(item))));
-        List.copyOf(executor.running.values()).forEach(this::dropIfReplaced);
+    }
+
+    private List<ItemId> orphans() {
+        return cluster.records().stream()
+                .map(stored -> stored.record().item())
+                .filter(item -> cluster.etcd.isFreeFor(ModelExecutor.LOCKS + item, node.name))
+                .toList();
+    }
+
+    private void claim(ItemId item) {
+        if (!executor.running.containsKey(item)) {
+            executor.lock(item, () -> takeOver(item));
+        }
     }
 
     private void takeOver(ItemId item) {
-        executor.call(cluster.etcd.node, "read record", () -> executor.records.stored(item), found -> {
-            if (executor.isRunning(item)) {
+        executor.readRecord(item, found -> {
+            if (executor.running.containsKey(item)) {
                 return;
             }
             if (executor.isAlive() && found.isPresent()) {
-                executor.takeOver(found.get());
+                world.log(() -> node + " takes over " + found.get().record());
+                executor.run(cluster.protocol.takeOver(found.get(), node.name, now()), () -> {});
             } else {
-                executor.unlock(item);
+                executor.end(item);
             }
         });
     }
@@ -81,9 +81,9 @@ final class Recovery {
         if (own.migration().phase() != Phase.COOLING) {
             return;
         }
-        ItemId item = own.migration().record().item();
+        ItemId item = own.item;
         long epoch = own.migration().epoch();
-        executor.call(cluster.etcd.node, "read record", () -> executor.records.stored(item), found -> {
+        executor.readRecord(item, found -> {
             if (found.filter(stored -> stored.epoch() == epoch).isEmpty()) {
                 executor.dropCooling(item, epoch);
             }

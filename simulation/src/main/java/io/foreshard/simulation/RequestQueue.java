@@ -3,10 +3,15 @@ package io.foreshard.simulation;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +24,9 @@ final class RequestQueue {
 
     private final World world;
     final Node node = new Node("kafka", 0);
-    private final List<Slot> slots = new ArrayList<>();
+    private final List<Request> topic = new ArrayList<>();
+    /** By id, with the time until which each is handed out. */
+    private final Map<String, Long> uncommitted = new HashMap<>();
 
     /** What a planner asks for. */
     record Request(
@@ -29,15 +36,26 @@ final class RequestQueue {
             PartitionId target,
             Verdict verdict,
             Instant deadline,
-            Optional<String> reverses) {}
+            Optional<String> reverses) {
 
-    private static final class Slot {
-        private final Request request;
-        private boolean committed;
-        private long handedOutUntilMicros;
-
-        Slot(Request request) {
-            this.request = request;
+        MigrationRecord firstRecord(String executor, Instant now) {
+            return new MigrationRecord(
+                    id,
+                    item,
+                    source,
+                    target,
+                    MigrationState.REGISTERED,
+                    1,
+                    executor,
+                    0,
+                    verdict,
+                    now,
+                    deadline,
+                    Optional.empty(),
+                    now,
+                    Cause.REQUESTED.name(),
+                    Optional.empty(),
+                    reverses);
         }
     }
 
@@ -46,28 +64,30 @@ final class RequestQueue {
     }
 
     void add(Request request) {
-        slots.add(new Slot(request));
-        world.story.log(() -> "planner asks for " + request);
+        topic.add(request);
+        uncommitted.put(request.id(), 0L);
+        world.log(() -> "planner asks for " + request);
     }
 
     /** The next request that no executor works on, if there is one. */
     Optional<Request> poll() {
         long now = world.scheduler.nowMicros();
-        for (Slot slot : slots) {
-            boolean again = slot.committed && world.dice.chance(world.profile().duplicate() / 4);
-            if (again || (!slot.committed && slot.handedOutUntilMicros <= now)) {
-                slot.handedOutUntilMicros = now + SESSION_MICROS;
-                return Optional.of(slot.request);
+        for (Request request : topic) {
+            Long untilMicros = uncommitted.get(request.id());
+            if (untilMicros == null ? world.dice.chance(world.profile().duplicate() / 4) : untilMicros <= now) {
+                uncommitted.replace(request.id(), now + SESSION_MICROS);
+                return Optional.of(request);
             }
         }
         return Optional.empty();
     }
 
-    void commit(Request request) {
-        slots.stream().filter(slot -> slot.request.equals(request)).forEach(slot -> slot.committed = true);
+    /** False if it was committed before. */
+    boolean commit(Request request) {
+        return uncommitted.remove(request.id()) != null;
     }
 
     boolean isWorkedOff() {
-        return slots.stream().allMatch(slot -> slot.committed);
+        return uncommitted.isEmpty();
     }
 }

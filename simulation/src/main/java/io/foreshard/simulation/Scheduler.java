@@ -1,6 +1,7 @@
 package io.foreshard.simulation;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
@@ -12,31 +13,21 @@ final class Scheduler {
     private static final long START_MILLIS =
             Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
 
-    private final PriorityQueue<Event> queue = new PriorityQueue<>();
+    private final PriorityQueue<Event> queue =
+            new PriorityQueue<>(Comparator.comparingLong(Event::atMicros).thenComparingLong(Event::order));
     private long nowMicros;
     private long planned;
     private long happened;
 
-    private record Event(long atMicros, long order, Node node, int incarnation, Runnable task)
-            implements Comparable<Event> {
-        @Override
-        public int compareTo(Event other) {
-            int byTime = Long.compare(atMicros, other.atMicros);
-            return byTime != 0 ? byTime : Long.compare(order, other.order);
-        }
-    }
+    private record Event(long atMicros, long order, Node node, int incarnation, Runnable task) {}
 
     long nowMicros() {
         return nowMicros;
     }
 
     /** What the clock of a node shows. */
-    Instant clock(Node node) {
-        return Instant.ofEpochMilli(clockMillis(node));
-    }
-
     long clockMillis(Node node) {
-        return START_MILLIS + nowMicros / 1_000 + node.skewMillis();
+        return START_MILLIS + nowMicros / 1_000 + node.skewMillis;
     }
 
     /** When a clock without skew shows this. */

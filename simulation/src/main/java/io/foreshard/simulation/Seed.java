@@ -37,13 +37,13 @@ final class Seed {
             run(world, cluster);
         } catch (Violation e) {
             violation = Optional.of(String.valueOf(e.getMessage()));
-            world.story.log(() -> "VIOLATION: " + e.getMessage());
+            world.log(() -> "VIOLATION: " + e.getMessage());
         }
         Invariants seen = cluster.invariants;
         return new Outcome(
                 seed,
                 violation,
-                world.story.lines(),
+                world.story,
                 world.scheduler.happened(),
                 seen.committed(),
                 seen.aborted(),
@@ -52,7 +52,7 @@ final class Seed {
     }
 
     private static void run(World world, Cluster cluster) {
-        world.story.log(() -> "faults: " + world.profile());
+        world.log(() -> "faults: " + world.profile());
         cluster.start();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();

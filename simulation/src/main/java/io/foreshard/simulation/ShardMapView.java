@@ -4,46 +4,24 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.simulation.ModelEtcd.Compare;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Who owns what, by the model etcd at this moment: the item's entry, else the customer's, else the rule. */
-final class ShardMapView {
-
-    private final ModelEtcd etcd;
-    private final DefaultRule rule;
-
-    ShardMapView(ModelEtcd etcd, DefaultRule rule) {
-        this.etcd = etcd;
-        this.rule = rule;
-    }
-
-    /** What a transaction has to compare so that the home is still this one. */
-    record Located(Home home, List<Compare> unchanged) {}
-
-    Located locate(ItemId item) {
-        List<Compare> seen = new ArrayList<>();
-        Optional<Home> own = home(itemKey(item), seen);
-        if (own.isPresent()) {
-            return new Located(own.get(), seen);
-        }
-        Home inherited = home(customerKey(item), seen).orElseGet(() -> rule.homeOf(item.customerId()));
-        return new Located(inherited, seen);
-    }
+record ShardMapView(ModelEtcd etcd, DefaultRule rule) {
 
     Home home(ItemId item) {
-        return locate(item).home();
+        return etcd.get(itemKey(item), Home.class).orElseGet(() -> homeOfCustomer(item));
     }
 
     /** Where the customer's new items are created. */
     Home homeOfCustomer(ItemId item) {
-        return home(customerKey(item), new ArrayList<>()).orElseGet(() -> rule.homeOf(item.customerId()));
+        return etcd.get(customerKey(item), Home.class).orElseGet(() -> rule.homeOf(item.customerId()));
     }
 
-    private Optional<Home> home(String key, List<Compare> seen) {
-        seen.add(new Compare(key, etcd.modified(key)));
-        return etcd.get(key).map(entry -> (Home) entry.value());
+    /** What a transaction has to compare so that the home is still the present one. */
+    List<Compare> unchanged(ItemId item) {
+        Compare own = etcd.unchanged(itemKey(item));
+        return own.modified() > 0 ? List.of(own) : List.of(own, etcd.unchanged(customerKey(item)));
     }
 
     static String itemKey(ItemId item) {

@@ -6,6 +6,7 @@ import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
+import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.ItemValue;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ final class SidecarCache {
     static final Duration BOUND = Duration.ofMillis(1_200);
     private static final int[] SLOTS = {1, 2, 16};
 
+    final long clockSkewMillis;
     private final World world;
     private final Floors floors;
     private final Staleness staleness;
@@ -37,13 +39,9 @@ final class SidecarCache {
 
     SidecarCache(World world) {
         this.world = world;
-        long skew = 2 * world.profile().skewMillis() + 1;
-        this.floors = new Floors(SLOTS[world.dice.below(SLOTS.length)], skew);
-        this.staleness = new Staleness(BOUND, Duration.ofMillis(skew));
-    }
-
-    long clockSkewMillis() {
-        return staleness.clockSkew().toMillis();
+        this.clockSkewMillis = 2 * world.profile().skewMillis() + 1;
+        this.floors = new Floors(SLOTS[world.dice.below(SLOTS.length)], clockSkewMillis);
+        this.staleness = new Staleness(BOUND, Duration.ofMillis(clockSkewMillis));
     }
 
     /** What may be served without asking anybody. */
@@ -91,16 +89,17 @@ final class SidecarCache {
         dropBelow(item, stamp);
     }
 
-    /** Somebody wrote this state. */
-    void written(ItemId item, Stamp stamp, long nowMillis) {
-        floors.raise(hash(item), stamp, nowMillis);
-        dropBelow(item, stamp);
-    }
-
-    /** The home at this epoch is about to change. */
-    void closing(ItemId item, Stamp stamp, long nowMillis) {
-        floors.close(hash(item), stamp, nowMillis);
-        copies.computeIfPresent(item, (key, held) -> held.stamp().epoch() <= stamp.epoch() ? null : held);
+    /** Somebody wrote this state, or the home at this epoch is about to change. */
+    void changed(ChangeLogPage.Entry change, long nowMillis) {
+        ItemId item = change.item();
+        Stamp stamp = new Stamp(change.epoch(), change.version());
+        if (change.kind() == ChangeLogPage.Kind.FREEZE) {
+            floors.close(hash(item), stamp, nowMillis);
+            dropBelow(item, new Stamp(stamp.epoch() + 1, 0));
+        } else {
+            floors.raise(hash(item), stamp, nowMillis);
+            dropBelow(item, stamp);
+        }
     }
 
     private void dropBelow(ItemId item, Stamp stamp) {

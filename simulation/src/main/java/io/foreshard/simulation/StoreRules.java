@@ -18,7 +18,7 @@ record StoreRules(Optional<Bug> bug) {
 
     static final StoreRules CORE = new StoreRules(Optional.empty());
 
-    private boolean has(Bug asked) {
+    boolean has(Bug asked) {
         return bug.isPresent() && bug.get() == asked;
     }
 

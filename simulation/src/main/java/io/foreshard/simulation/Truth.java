@@ -2,7 +2,6 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.Mutation;
@@ -22,30 +21,25 @@ import java.util.TreeSet;
  */
 final class Truth {
 
-    private final ItemId item;
+    final ItemId item;
+    /** Epochs of the attempts that were aborted. */
+    final Set<Long> aborted = new HashSet<>();
+    /** Homes that the customer was given before the item existed. */
+    final Set<Home> assigned = new HashSet<>();
+    /** Acknowledged purchases, if the item is of a table group. */
+    final Set<Long> orders = new TreeSet<>();
+
     private final List<Version> versions = new ArrayList<>();
     private final Map<OperationId, Integer> byOperation = new HashMap<>();
-    private final TreeMap<Long, PartitionId> homes = new TreeMap<>();
-    private final Set<Long> aborted = new HashSet<>();
-    private final Set<Home> assigned = new HashSet<>();
+    private final TreeMap<Long, Home> homes = new TreeMap<>();
     private Stamp acknowledged = new Stamp(0, 0);
-    private final Set<Long> orders = new TreeSet<>();
 
     /** One write that took effect. */
     record Version(OperationId operation, ItemContent content, Mutation.Reply reply, long epoch, long atMicros) {}
 
     Truth(ItemId item, Home first) {
         this.item = item;
-        homes.put(first.epoch(), first.partition());
-    }
-
-    ItemId item() {
-        return item;
-    }
-
-    /** Acknowledged purchases, if the item is of a table group. */
-    Set<Long> orders() {
-        return orders;
+        commit(first);
     }
 
     /** How many writes took effect, and so the version that the home has to have. */
@@ -66,11 +60,7 @@ final class Truth {
         return number == 0 ? ItemContent.ABSENT : version(number).content();
     }
 
-    boolean knows(OperationId operation) {
-        return byOperation.containsKey(operation);
-    }
-
-    /** The version that this operation made; it must be known. */
+    /** The version that this operation made; 0 if it made none. */
     int versionOf(OperationId operation) {
         return byOperation.getOrDefault(operation, 0);
     }
@@ -85,37 +75,17 @@ final class Truth {
         return homes.containsKey(epoch);
     }
 
-    long latestEpoch() {
-        return homes.lastKey();
+    Home latest() {
+        return homes.lastEntry().getValue();
     }
 
     /** Every home that the item ever had, the latest last. */
     List<Home> homes() {
-        List<Home> all = new ArrayList<>();
-        homes.forEach((epoch, partition) -> all.add(new Home(partition, epoch)));
-        return all;
+        return List.copyOf(homes.values());
     }
 
     void commit(Home home) {
-        homes.put(home.epoch(), home.partition());
-    }
-
-    /** The customer's first home was changed before the item existed. */
-    void assign(Home home) {
-        commit(home);
-        assigned.add(home);
-    }
-
-    boolean isAssigned(Home home) {
-        return assigned.contains(home);
-    }
-
-    void abort(long epoch) {
-        aborted.add(epoch);
-    }
-
-    boolean isAborted(long epoch) {
-        return aborted.contains(epoch);
+        homes.put(home.epoch(), home);
     }
 
     /** The highest state that any strict operation has answered to its client. */

@@ -1,22 +1,27 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.migration.MigrationState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** What everything in one seed shares: time, chance, the story, the faults. Mutable; belongs to one thread. */
 final class World {
 
     final Scheduler scheduler = new Scheduler();
     final Dice dice;
-    final Story story;
+    final List<String> story = new ArrayList<>();
     final Coverage coverage = new Coverage();
-    final Optional<Bug> bug;
+    final StoreRules rules;
+    private final boolean keepsStory;
     private Profile profile;
 
-    World(long seed, Optional<Bug> bug, boolean kept) {
+    World(long seed, Optional<Bug> bug, boolean keepsStory) {
         this.dice = new Dice(seed);
-        this.story = new Story(scheduler, kept);
-        this.bug = bug;
+        this.keepsStory = keepsStory;
+        this.rules = new StoreRules(bug);
         this.profile = Profile.draw(dice);
     }
 
@@ -25,16 +30,22 @@ final class World {
     }
 
     boolean has(Bug asked) {
-        return bug.isPresent() && bug.get() == asked;
+        return rules.has(asked);
     }
 
     /** From now on there are no faults. */
     void calm() {
         profile = profile.calmed();
-        story.log(() -> "no more faults from now on");
+        log(() -> "no more faults from now on");
     }
 
     void met(Optional<MigrationState> state, Fault fault) {
         state.ifPresent(in -> coverage.met(in, fault));
+    }
+
+    void log(Supplier<String> line) {
+        if (keepsStory) {
+            story.add(String.format(Locale.ROOT, "%10.3f ms  %s", scheduler.nowMicros() / 1_000.0, line.get()));
+        }
     }
 }

@@ -1,0 +1,149 @@
+package io.foreshard.simulation;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Effect;
+import io.foreshard.core.migration.Migration;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Signal;
+import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.PartitionStore.Held;
+import io.foreshard.core.store.StoreCommand;
+import io.foreshard.core.store.StoreException.Code;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Performs one effect over the model network and signals its answers, late and repeated ones too. Mutable; belongs to one thread. */
+final class EffectCalls extends Actor {
+
+    private static final long TIMEOUT_MICROS = 300_000;
+
+    private final Attempt attempt;
+    private final Migration at;
+    /** The latest answers to an effect of two calls. Each goes its own way: they arrive in any order, and either may be lost. */
+    private final Signal[] halves = new Signal[2];
+
+    EffectCalls(Attempt attempt, Migration at) {
+        super(attempt.cluster, attempt.node, TIMEOUT_MICROS);
+        this.attempt = attempt;
+        this.at = at;
+    }
+
+    void send(Effect effect) {
+        if (effect instanceof Effect.CreateRecord create) {
+            records(attempt::signal).create(create.record());
+        } else if (effect instanceof Effect.PersistRecord persist) {
+            records(attempt::signal).persist(persist.record(), at.epoch(), persist.revision());
+        } else if (effect instanceof Effect.Commit commit) {
+            records(attempt::signal).commit(commit);
+        } else if (effect instanceof Effect.RemoveRecord remove) {
+            records(attempt::signal).remove(remove.revision());
+        } else if (effect instanceof Effect.ReadRecord) {
+            records(attempt::signal).read();
+        } else if (effect instanceof Effect.Inspect inspect) {
+            inspect(inspect);
+        } else if (effect instanceof Effect.Send send) {
+            command(send, attempt::signal);
+        } else if (effect instanceof Effect.SendBoth both) {
+            command(both.first(), half(0, Signals::ofBothCommands));
+            command(both.second(), half(1, Signals::ofBothCommands));
+        } else if (effect instanceof Effect.CutOver both) {
+            records(half(0, Signals::ofCutOver)).commit(both.commit());
+            Consumer<Signal> target = half(1, Signals::ofCutOver);
+            command(both.prepare(), target).onFailure(code -> target.accept(new Signal.Failed(at.ticket(), "")));
+        }
+    }
+
+    private EtcdRecords records(Consumer<Signal> reply) {
+        return new EtcdRecords(this, attempt.item, at.ticket(), at.state(), reply);
+    }
+
+    private Consumer<Signal> half(int index, BinaryOperator<Signal> join) {
+        return answer -> {
+            halves[index] = answer;
+            if (halves[1 - index] != null) {
+                attempt.signal(join.apply(halves[0], halves[1]));
+            }
+        };
+    }
+
+    private void inspect(Effect.Inspect inspect) {
+        long asOf = nowMillis();
+        inspect(inspect.source(), inspect.operationsAfter(), source -> {
+            Consumer<Optional<Held>> then =
+                    target -> attempt.signal(new Signal.Read(at.ticket(), source, target, asOf));
+            if (inspect.target().isEmpty()) {
+                then.accept(Optional.empty());
+            } else {
+                inspect(inspect.target().get(), PartitionStore.NO_OPERATIONS, held -> then.accept(Optional.of(held)));
+            }
+        });
+    }
+
+    private void inspect(PartitionId partition, long operationsAfter, Consumer<Held> then) {
+        StoreServer to = cluster.store(partition);
+        ask(to.node, "inspect", () -> to.store.inspect(attempt.item, operationsAfter), then)
+                .acceptLate();
+    }
+
+    private Network.Call<Signal> command(Effect.Send send, Consumer<Signal> then) {
+        StoreServer to = cluster.store(send.partition());
+        StoreCommand command = asSent(send.command(), at.copy());
+        Network.Service<Signal> service = answer -> to.execute(send.item(), command, outcome -> {
+            judge(outcome, to);
+            answer.accept(Signals.ofCommand(at.ticket(), outcome));
+        });
+        return call(to.node, command.kind().toString(), service, then).acceptLate();
+    }
+
+    private StoreCommand asSent(StoreCommand command, Migration.Copy known) {
+        if (world.has(Bug.OPERATION_IDS_LEFT_BEHIND)) {
+            return withCopy(
+                    command, copy -> new ItemSnapshot(copy.value(), copy.version(), copy.expiresAtMillis(), List.of()));
+        }
+        if (world.has(Bug.OPERATION_IDS_TAKEN_FOR_KNOWN)) {
+            return command instanceof StoreCommand.Freeze freeze
+                    ? new StoreCommand.Freeze(
+                            freeze.fence(),
+                            known.snapshot().map(ItemSnapshot::version).orElse(0L))
+                    : withCopy(command, copy -> copy.without(known.arrived()));
+        }
+        return command;
+    }
+
+    private static StoreCommand withCopy(StoreCommand command, UnaryOperator<ItemSnapshot> change) {
+        return command instanceof StoreCommand.Prepare prepare
+                ? new StoreCommand.Prepare(
+                        prepare.fence(),
+                        prepare.finalVersion(),
+                        prepare.finalSnapshot().map(change))
+                : command;
+    }
+
+    /** A command that its sender is still waiting for, of the claim that etcd holds, must be obeyed. */
+    private void judge(CommandOutcome outcome, StoreServer by) {
+        boolean isCurrent = cluster.record(attempt.item).filter(at::owns).isPresent();
+        // The customer got another home after the record was created and before the item was.
+        boolean isOutdated = by.store.item(attempt.item).effective().epoch() > at.epoch();
+        if (!outcome.done() && attempt.awaits(at.ticket()) && isCurrent && !isOutdated) {
+            throw new Violation(
+                    "the current claim is never refused",
+                    by.id() + " refused " + at.fence() + " of " + at.record().migrationId() + " in phase " + at.phase()
+                            + ": it holds " + outcome.record());
+        }
+    }
+
+    @Override
+    void onNoAnswer(Node to, String what, Code code) {
+        attempt.signal(new Signal.Failed(at.ticket(), to + ": " + code));
+    }
+
+    @Override
+    Optional<MigrationState> state() {
+        return Optional.of(at.state());
+    }
+}
