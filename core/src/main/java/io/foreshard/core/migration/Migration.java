@@ -83,10 +83,6 @@ public record Migration(
         Copy certain() {
             return new Copy(snapshot, asOfMillis, arrived, rounds, bytes, shadowReads, true);
         }
-
-        Copy forgotten() {
-            return new Copy(Optional.empty(), asOfMillis, arrived, rounds, bytes, shadowReads, promoted);
-        }
     }
 
     /**

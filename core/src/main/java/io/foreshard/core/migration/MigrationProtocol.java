@@ -1,5 +1,7 @@
 package io.foreshard.core.migration;
 
+import io.foreshard.core.migration.Migration.Copy;
+import io.foreshard.core.migration.Migration.Pause;
 import io.foreshard.core.migration.MigrationTable.Move;
 import io.foreshard.core.migration.MigrationTable.Row;
 import io.foreshard.core.store.CommandOutcome;
@@ -72,20 +74,7 @@ public final class MigrationProtocol {
             Phase phase, MigrationState state, MigrationRecord record, long epoch, long revision, Instant now) {
         Cause cause = phase == Phase.CLAIMING ? Cause.TAKEN_OVER : Cause.REQUESTED;
         Migration migration = new Migration(
-                phase,
-                state,
-                record,
-                epoch,
-                revision,
-                1,
-                0,
-                now,
-                now,
-                now,
-                Migration.Copy.NONE,
-                Migration.Pause.NONE,
-                cause,
-                "");
+                phase, state, record, epoch, revision, 1, 0, now, now, now, Copy.NONE, Pause.NONE, cause, "");
         return migration.abortingAt(deadline(migration, now));
     }
 
@@ -122,7 +111,7 @@ public final class MigrationProtocol {
                         .flatMap(PartitionStore.Held::snapshot)
                         .filter(copy -> copy.version() == source.get().version() && !copy.hasContentOf(source.get()))
                         .isPresent();
-        Migration.Copy known = contradicts ? at.copy().doubted() : at.copy();
+        Copy known = contradicts ? at.copy().doubted() : at.copy();
         long reads = read.target()
                 .map(PartitionStore.Held::shadowReads)
                 .orElse(at.copy().shadowReads());
@@ -166,10 +155,8 @@ public final class MigrationProtocol {
             case RECOPYING ->
                 from.phase() == Phase.OBSERVING ? timed.with(timed.copy().certain()) : timed;
             case FREEZING -> timed.with(timed.pause().begun(now));
-            case ACTIVATING ->
-                timed.with(timed.pause().ended(now)).with(timed.copy().forgotten());
-            case DROPPING ->
-                timed.with(timed.pause().ended(now)).with(timed.copy().forgotten());
+            case ACTIVATING, DROPPING ->
+                timed.with(timed.pause().ended(now)).with(timed.copy().of(Optional.empty()));
             default -> timed;
         };
     }
@@ -224,10 +211,11 @@ public final class MigrationProtocol {
             case SEEN ->
                 ((Signal.Seen) signal)
                         .current()
-                        .map(seen -> "the record is " + seen.record().migrationId() + " in state "
-                                + seen.record().state() + ", claim "
-                                + seen.record().claim() + " of "
-                                + seen.record().executor())
+                        .map(StoredRecord::record)
+                        .map(seen -> "the record is " + seen.migrationId() + " in state "
+                                + seen.state() + ", claim "
+                                + seen.claim() + " of "
+                                + seen.executor())
                         .orElse("there is no record");
             case PERSISTED, REMOVED, READ, OBEYED, WOKEN, PROMOTED, EVICT -> "";
         };

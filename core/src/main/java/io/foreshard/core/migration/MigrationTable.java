@@ -5,7 +5,6 @@ import static io.foreshard.core.migration.Phase.*;
 import static io.foreshard.core.migration.Signal.Kind.*;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -230,7 +229,10 @@ public final class MigrationTable {
 
     /** Every row, in the order of the phases. */
     public static List<Row> all() {
-        return INSTANCE.stream().toList();
+        return INSTANCE.rows.values().stream()
+                .flatMap(kinds -> kinds.values().stream())
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** The row that applies, or empty if the table has none: the signal must not come in this phase. */
@@ -246,25 +248,15 @@ public final class MigrationTable {
     /** The changes of phase as a Mermaid state diagram; waiting and repeating are left out. */
     public static String draw() {
         Map<String, List<String>> edges = new LinkedHashMap<>();
-        INSTANCE.stream()
+        all().stream()
                 .filter(row -> row.move() == Move.ENTER)
                 .forEach(row -> edges.computeIfAbsent(row.from() + " --> " + row.to(), key -> new ArrayList<>())
                         .add(row.on() + (row.guard().equals(ALWAYS.name()) ? "" : " [" + row.guard() + "]")));
         StringBuilder drawing = new StringBuilder("stateDiagram-v2\n    [*] --> CREATING\n    [*] --> CLAIMING\n");
-        edges.forEach((edge, labels) -> drawing.append("    ")
-                .append(edge)
-                .append(" : ")
-                .append(String.join(", ", labels))
-                .append('\n'));
+        edges.forEach((edge, labels) -> drawing.append("    " + edge + " : " + String.join(", ", labels) + "\n"));
         Stream.of(Phase.values())
                 .filter(Phase::isEnd)
                 .forEach(phase -> drawing.append("    ").append(phase).append(" --> [*]\n"));
         return drawing.toString();
-    }
-
-    private Stream<Row> stream() {
-        return Collections.unmodifiableMap(rows).values().stream()
-                .flatMap(kinds -> kinds.values().stream())
-                .flatMap(List::stream);
     }
 }

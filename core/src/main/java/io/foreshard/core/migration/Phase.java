@@ -1,6 +1,7 @@
 package io.foreshard.core.migration;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the state machine waits for: each {@link MigrationState}, divided by the one answer that is due next.
@@ -75,9 +76,7 @@ public enum Phase {
     private final Optional<MigrationState> state;
     private final Optional<MigrationState> written;
 
-    Phase(
-            @org.jspecify.annotations.Nullable MigrationState state,
-            @org.jspecify.annotations.Nullable MigrationState written) {
+    Phase(@Nullable MigrationState state, @Nullable MigrationState written) {
         this.state = Optional.ofNullable(state);
         this.written = Optional.ofNullable(written);
     }

@@ -2,6 +2,7 @@ package io.foreshard.core.migration;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.StoreCommand;
 import java.util.Optional;
@@ -13,32 +14,33 @@ final class PhaseEffects {
 
     /** The pending effect; absent where only time helps, and at the end. */
     static Optional<Effect> of(Migration at) {
-        return switch (at.phase()) {
-            case CREATING, CLAIMING, ANNOUNCING, INTENDING, COMMITTING, RETIRING, DECIDING_ABORT ->
-                Optional.of(write(at));
-            case FINISHING -> Optional.of(remove(at, MigrationState.DONE));
-            case CLOSING -> Optional.of(remove(at, MigrationState.ABORTED));
-            case CHECKING -> Optional.of(new Effect.ReadRecord(at.record().item()));
-            case READING -> Optional.of(inspect(at, Optional.empty()));
-            case COMPARING, OBSERVING -> Optional.of(inspect(at, Optional.of(at.target())));
-            case COPYING, RECOPYING, REFRESHING, PREPARING, DELIVERING, DROPPING ->
-                Optional.of(send(at, at.target(), command(at)));
-            case FREEZING, FETCHING, DELETING, THAWING -> Optional.of(send(at, at.source(), command(at)));
-            case CUTTING_OVER -> Optional.of(new Effect.CutOver(commit(at), send(at, at.target(), command(at))));
-            case ACTIVATING ->
-                Optional.of(new Effect.SendBoth(
-                        send(at, at.target(), new StoreCommand.Activate(at.fence())),
-                        send(at, at.source(), new StoreCommand.Release(at.fence(), at.target()))));
-            case WAITING, COOLING, COMPLETED, ABORTED, REFUSED, STOPPED -> Optional.empty();
-        };
-    }
-
-    private static Effect write(Migration at) {
-        return switch (at.phase()) {
+        Fence fence = at.fence();
+        Effect effect = switch (at.phase()) {
             case CREATING -> new Effect.CreateRecord(changed(at));
+            case CLAIMING, ANNOUNCING, INTENDING, RETIRING, DECIDING_ABORT ->
+                new Effect.PersistRecord(changed(at), at.revision());
+            case READING -> inspect(at, Optional.empty());
+            case COPYING, RECOPYING, REFRESHING -> installShadow(at);
+            case COMPARING, OBSERVING -> inspect(at, Optional.of(at.target()));
+            case FREEZING ->
+                send(at, at.source(), new StoreCommand.Freeze(fence, at.copy().arrived()));
+            case PREPARING, DELIVERING -> prepare(at);
             case COMMITTING -> commit(at);
-            default -> new Effect.PersistRecord(changed(at), at.revision());
+            case CUTTING_OVER -> new Effect.CutOver(commit(at), prepare(at));
+            case FETCHING -> send(at, at.source(), new StoreCommand.Freeze(fence));
+            case ACTIVATING ->
+                new Effect.SendBoth(
+                        send(at, at.target(), new StoreCommand.Activate(fence)),
+                        send(at, at.source(), new StoreCommand.Release(fence, at.target())));
+            case DELETING -> send(at, at.source(), new StoreCommand.DeleteReleased(fence));
+            case FINISHING -> remove(at, MigrationState.DONE);
+            case THAWING -> send(at, at.source(), new StoreCommand.Thaw(fence));
+            case DROPPING -> send(at, at.target(), new StoreCommand.Drop(fence));
+            case CLOSING -> remove(at, MigrationState.ABORTED);
+            case CHECKING -> new Effect.ReadRecord(at.record().item());
+            case WAITING, COOLING, COMPLETED, ABORTED, REFUSED, STOPPED -> null;
         };
+        return Optional.ofNullable(effect);
     }
 
     private static Effect.Commit commit(Migration at) {
@@ -65,28 +67,16 @@ final class PhaseEffects {
         return new Effect.Send(at.record().item(), partition, command);
     }
 
-    private static StoreCommand command(Migration at) {
-        return switch (at.phase()) {
-            case COPYING, RECOPYING, REFRESHING ->
-                new StoreCommand.InstallShadow(at.fence(), copy(at), at.copy().asOfMillis());
-            case PREPARING, CUTTING_OVER, DELIVERING ->
-                at.copy()
-                        .snapshot()
-                        .map(last -> new StoreCommand.Prepare(at.fence(), last))
-                        .orElseGet(() ->
-                                new StoreCommand.Prepare(at.fence(), at.record().finalVersion()));
-            case DROPPING -> new StoreCommand.Drop(at.fence());
-            case FREEZING -> new StoreCommand.Freeze(at.fence(), at.copy().arrived());
-            case FETCHING -> new StoreCommand.Freeze(at.fence());
-            case DELETING -> new StoreCommand.DeleteReleased(at.fence());
-            case THAWING -> new StoreCommand.Thaw(at.fence());
-            default -> throw new IllegalStateException("phase " + at.phase() + " sends no command");
-        };
+    private static Effect installShadow(Migration at) {
+        Migration.Copy copy = at.copy();
+        ItemSnapshot snapshot = copy.snapshot()
+                .orElseThrow(() -> new IllegalStateException("phase " + at.phase() + " without a copy to send"));
+        return send(at, at.target(), new StoreCommand.InstallShadow(at.fence(), snapshot, copy.asOfMillis()));
     }
 
-    private static ItemSnapshot copy(Migration at) {
-        return at.copy()
-                .snapshot()
-                .orElseThrow(() -> new IllegalStateException("phase " + at.phase() + " without a copy to send"));
+    private static Effect.Send prepare(Migration at) {
+        Optional<ItemSnapshot> last = at.copy().snapshot();
+        long version = last.map(ItemSnapshot::version).orElse(at.record().finalVersion());
+        return send(at, at.target(), new StoreCommand.Prepare(at.fence(), version, last));
     }
 }
