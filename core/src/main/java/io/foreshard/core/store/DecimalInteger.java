@@ -15,12 +15,13 @@ final class DecimalInteger {
 
     /** The number, or empty if these bytes spell none. */
     static OptionalLong parse(Bytes bytes) {
-        if (!isCanonical(bytes.array())) {
+        if (bytes.length() > MAX_LENGTH) {
             return OptionalLong.empty();
         }
         try {
-            return OptionalLong.of(Long.parseLong(bytes.utf8()));
-        } catch (NumberFormatException beyondRange) {
+            long value = Long.parseLong(bytes.utf8());
+            return format(value).equals(bytes) ? OptionalLong.of(value) : OptionalLong.empty();
+        } catch (NumberFormatException noInteger) {
             return OptionalLong.empty();
         }
     }
@@ -34,24 +35,5 @@ final class DecimalInteger {
         long sum = value + delta;
         boolean overflow = ((value ^ sum) & (delta ^ sum)) < 0;
         return overflow ? OptionalLong.empty() : OptionalLong.of(sum);
-    }
-
-    private static boolean isCanonical(byte[] text) {
-        if (text.length == 0 || text.length > MAX_LENGTH) {
-            return false;
-        }
-        if (text.length == 1 && text[0] == '0') {
-            return true;
-        }
-        int first = text[0] == '-' ? 1 : 0;
-        if (first == text.length || text[first] == '0') {
-            return false;
-        }
-        for (int i = first; i < text.length; i++) {
-            if (text[i] < '0' || text[i] > '9') {
-                return false;
-            }
-        }
-        return true;
     }
 }

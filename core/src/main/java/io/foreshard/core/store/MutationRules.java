@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** What each mutation does to what is there, as Redis 7 does it. Pure. */
 public final class MutationRules {
@@ -82,16 +83,20 @@ public final class MutationRules {
         if (isHash(current)) {
             return failed(Failure.WRONG_TYPE);
         }
-        OptionalLong before = string(current).map(DecimalInteger::parse).orElse(OptionalLong.of(0));
+        return sum(string(current), add.delta(), sum -> keepingExpiry(new StringValue(sum), current));
+    }
+
+    /** @param holding makes the new content from the sum */
+    private static MutationResult sum(Optional<Bytes> number, long delta, Function<Bytes, ItemContent> holding) {
+        OptionalLong before = number.map(DecimalInteger::parse).orElse(OptionalLong.of(0));
         if (before.isEmpty()) {
             return failed(Failure.NOT_AN_INTEGER);
         }
-        OptionalLong sum = DecimalInteger.sum(before.getAsLong(), add.delta());
+        OptionalLong sum = DecimalInteger.sum(before.getAsLong(), delta);
         if (sum.isEmpty()) {
             return failed(Failure.OVERFLOW);
         }
-        ItemValue after = new StringValue(DecimalInteger.format(sum.getAsLong()));
-        return changed(new Reply.Amount(sum.getAsLong()), keepingExpiry(after, current));
+        return changed(new Reply.Amount(sum.getAsLong()), holding.apply(DecimalInteger.format(sum.getAsLong())));
     }
 
     private static MutationResult append(Append append, ItemContent current) {
@@ -157,18 +162,10 @@ public final class MutationRules {
             return failed(Failure.WRONG_TYPE);
         }
         Map<Bytes, Bytes> fields = fields(current);
-        OptionalLong before = Optional.ofNullable(fields.get(add.field()))
-                .map(DecimalInteger::parse)
-                .orElse(OptionalLong.of(0));
-        if (before.isEmpty()) {
-            return failed(Failure.NOT_AN_INTEGER);
-        }
-        OptionalLong sum = DecimalInteger.sum(before.getAsLong(), add.delta());
-        if (sum.isEmpty()) {
-            return failed(Failure.OVERFLOW);
-        }
-        fields.put(add.field(), DecimalInteger.format(sum.getAsLong()));
-        return changed(new Reply.Amount(sum.getAsLong()), keepingExpiry(new HashValue(fields), current));
+        return sum(Optional.ofNullable(fields.get(add.field())), add.delta(), sum -> {
+            fields.put(add.field(), sum);
+            return keepingExpiry(new HashValue(fields), current);
+        });
     }
 
     /** A value with this expiry; one that has passed deletes what is there, and has no effect if nothing is. */
