@@ -1,7 +1,7 @@
 package io.foreshard.core.access;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The oldest state of each item that this process may still serve: the highest one that it has returned, written or been
@@ -20,7 +20,7 @@ public final class Floors {
     private final long clockSkewMillis;
 
     private final int inBucket;
-    private final AtomicReferenceArray<@Nullable FloorBucket> buckets;
+    private final AtomicReferenceArray<FloorBucket> buckets;
 
     /**
      * @param items known exactly at most, a power of two; about 115 bytes each
@@ -31,19 +31,20 @@ public final class Floors {
             throw new IllegalArgumentException(items + " items: expected a power of two");
         }
         this.inBucket = Math.min(items, MAX_IN_BUCKET);
-        this.buckets = new AtomicReferenceArray<>(items / inBucket);
+        FloorBucket[] empty = new FloorBucket[items / inBucket];
+        Arrays.fill(empty, FloorBucket.EMPTY);
+        this.buckets = new AtomicReferenceArray<>(empty);
         this.clockSkewMillis = clockSkewMillis;
     }
 
     /** Take it before reading what is to be filled. */
     public long token(long item) {
-        FloorBucket bucket = buckets.get(place(item));
-        return bucket == null ? 0 : bucket.changes();
+        return buckets.get(place(item)).changes();
     }
 
     /** The item was written: from now on nothing below this state is served. */
     public void raise(long item, Stamp stamp, long nowMillis) {
-        Floor floor = find(item);
+        Floor floor = buckets.get(place(item)).find(item);
         if (floor != null && stamp.compareTo(floor.stamp()) <= 0) {
             return; // most are known: every cache hit reports its state
         }
@@ -71,9 +72,6 @@ public final class Floors {
     /** Whether what was read at the home after the token was taken may be kept. */
     public boolean admitsFill(long item, Stamp stamp, long token) {
         FloorBucket bucket = buckets.get(place(item));
-        if (bucket == null) {
-            return true;
-        }
         Floor floor = bucket.find(item);
         return floor == null ? bucket.hasForgottenNothingSince(token) : floor.admitsFill(stamp, token);
     }
@@ -81,9 +79,6 @@ public final class Floors {
     /** Whether a copy that another process read from the home at {@code asOfMillis} may be used. */
     public boolean admitsCopy(long item, Stamp stamp, long asOfMillis) {
         FloorBucket bucket = buckets.get(place(item));
-        if (bucket == null) {
-            return true;
-        }
         long readAtMillis = asOfMillis - clockSkewMillis;
         Floor floor = bucket.find(item);
         return floor == null ? readAtMillis >= bucket.forgottenUntilMillis() : floor.admitsCopy(stamp, readAtMillis);
@@ -92,18 +87,12 @@ public final class Floors {
     private void change(long item, Stamp stamp, long nowMillis, boolean closed, long token) {
         int place = place(item);
         while (true) {
-            FloorBucket old = buckets.get(place);
-            FloorBucket current = old == null ? FloorBucket.EMPTY : old;
+            FloorBucket current = buckets.get(place);
             FloorBucket next = current.changed(item, stamp, nowMillis, closed, token, inBucket);
-            if (next == current || buckets.compareAndSet(place, old, next)) {
+            if (next == current || buckets.compareAndSet(place, current, next)) {
                 return;
             }
         }
-    }
-
-    private @Nullable Floor find(long item) {
-        FloorBucket bucket = buckets.get(place(item));
-        return bucket == null ? null : bucket.find(item);
     }
 
     private int place(long item) {
