@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ final class Exploration {
     /** A state by the numbers of its parts, which many states share. */
     private record Key(int etcd, int stores, int first, int second, int delayed, int clients) {}
 
-    private record Frame(String what, Iterator<SmallCluster.Next> left) {}
+    private record Frame(String what, Deque<SmallCluster.Next> left) {}
 
     /**
      * What came of it.
@@ -56,9 +55,8 @@ final class Exploration {
         try {
             enter("start", cluster.start());
             while (!path.isEmpty() && visited.size() < maxStates) {
-                Frame top = path.peek();
-                if (top.left().hasNext()) {
-                    SmallCluster.Next next = top.left().next();
+                SmallCluster.Next next = path.element().left().poll();
+                if (next != null) {
                     transitions++;
                     enter(next.what(), next.state());
                 } else {
@@ -76,15 +74,14 @@ final class Exploration {
             return;
         }
         // Pushed before it is checked, so that a violation's story ends with it.
-        path.push(new Frame(what, List.<SmallCluster.Next>of().iterator()));
+        Deque<SmallCluster.Next> next = new ArrayDeque<>();
+        path.push(new Frame(what, next));
         cluster.check(state);
-        List<SmallCluster.Next> next = cluster.successors(state);
+        next.addAll(cluster.successors(state));
         if (next.isEmpty()) {
             ends++;
             cluster.checkEnd(state);
         }
-        path.pop();
-        path.push(new Frame(what, next.iterator()));
         deepest = Math.max(deepest, path.size());
     }
 
@@ -99,12 +96,7 @@ final class Exploration {
     }
 
     private int number(Object part) {
-        Integer known = parts.get(part);
-        if (known != null) {
-            return known;
-        }
-        parts.put(part, parts.size());
-        return parts.size() - 1;
+        return parts.computeIfAbsent(part, unknown -> parts.size());
     }
 
     private Outcome outcome(Optional<String> violation) {

@@ -1,8 +1,6 @@
 package io.foreshard.simulation;
 
-import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Effect;
@@ -10,13 +8,12 @@ import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.Step;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.simulation.RequestQueue.Request;
 import io.foreshard.simulation.SmallState.Clients;
 import io.foreshard.simulation.SmallState.Delayed;
 import io.foreshard.simulation.SmallState.Etcd;
@@ -25,6 +22,7 @@ import io.foreshard.simulation.SmallState.Store;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +33,7 @@ import java.util.Optional;
 final class SmallCluster {
 
     static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
-    private static final ItemId ITEM = new ItemId("customer", "item");
+    private static final Duration NEVER = Duration.ofHours(1);
 
     private final Scope scope;
     private final MigrationProtocol protocol;
@@ -60,39 +58,21 @@ final class SmallCluster {
     SmallCluster(Scope scope, StoreRules rules) {
         this.scope = scope;
         long comparedFromBytes = scope.waits() ? 0 : Long.MAX_VALUE;
-        this.protocol = new MigrationProtocol(new MigrationLimits(
-                Duration.ofHours(1),
-                Duration.ZERO,
-                Duration.ofHours(1),
-                1,
-                1,
-                comparedFromBytes,
-                Duration.ofHours(1),
-                2));
-        DefaultRule rule = new DefaultRule(List.of(new PartitionId("store-1"), new PartitionId("store-2")), 1);
-        this.effects = new SmallEffects(rule, ITEM.customerId(), rules);
-        this.clients = new SmallClients(effects, rules);
+        this.protocol = new MigrationProtocol(
+                new MigrationLimits(NEVER, Duration.ZERO, NEVER, 1, 1, comparedFromBytes, NEVER, 2));
+        this.effects = new SmallEffects(rules);
+        this.clients = new SmallClients(rules);
     }
 
     SmallState start() {
-        List<PartitionId> partitions = effects.partitions();
-        Home home = new DefaultRule(partitions, 1).homeOf(ITEM.customerId());
-        Store empty = new Store(OwnerRecord.NONE, Optional.empty(), 0);
-        SmallState state = new SmallState(
-                new Etcd(home, Optional.empty(), 0, 0),
-                List.of(empty, empty),
-                List.of(Optional.empty(), Optional.empty()),
-                List.of(),
-                new Clients(
-                        (1 << scope.writes()) - 1,
-                        scope.retries(),
-                        0,
-                        0,
-                        1L << home.epoch(),
-                        0,
-                        scope.crashes(),
-                        scope.delays()));
-        return clients.written(state, effects.index(home.partition()));
+        Home home = SmallState.RULE.homeOf(SmallState.ITEM);
+        Etcd etcd = new Etcd(home, Optional.empty(), 0, 0);
+        List<Store> stores = Collections.nCopies(2, new Store(OwnerRecord.NONE, Optional.empty(), 0));
+        int wanted = (1 << scope.writes()) - 1;
+        Clients fresh =
+                new Clients(wanted, scope.retries(), 0, 0, 1L << home.epoch(), 0, scope.crashes(), scope.delays());
+        SmallState empty = new SmallState(etcd, stores, Collections.nCopies(2, Optional.empty()), List.of(), fresh);
+        return clients.applied(empty, home.partition(), SmallClients.FIRST_WRITE);
     }
 
     List<Next> successors(SmallState state) {
@@ -115,32 +95,21 @@ final class SmallCluster {
         if (etcd.record().isEmpty() && etcd.attempts() < scope.attempts()) {
             all.add(next("begins", state, executor, protocol.begin(record(etcd, executor), NOW)));
         }
-        Optional<StoredRecord> left =
-                etcd.record().filter(stored -> stored.record().claim() < scope.claims());
+        Optional<StoredRecord> left = etcd.record().filter(stored -> !isLastClaim(stored));
         left.ifPresent(stored ->
                 all.add(next("takes over", state, executor, protocol.takeOver(stored, "executor-" + executor, NOW))));
     }
 
-    private MigrationRecord record(Etcd etcd, int executor) {
-        PartitionId source = etcd.home().partition();
-        PartitionId target = effects.partitions().get(1 - effects.index(source));
-        return new MigrationRecord(
-                "m" + etcd.attempts(),
-                ITEM,
-                etcd.home(),
-                target,
-                MigrationState.REGISTERED,
-                1,
-                "executor-" + executor,
-                0,
-                Verdict.CONFIDENT,
-                NOW,
-                NOW,
-                Optional.empty(),
-                NOW,
-                Cause.REQUESTED.name(),
-                Optional.empty(),
-                Optional.empty());
+    private static MigrationRecord record(Etcd etcd, int executor) {
+        int source = SmallState.PARTITIONS.indexOf(etcd.home().partition());
+        PartitionId target = SmallState.PARTITIONS.get(1 - source);
+        Request request = new Request(
+                "m" + etcd.attempts(), SmallState.ITEM, etcd.home(), target, Verdict.CONFIDENT, NOW, Optional.empty());
+        return request.firstRecord("executor-" + executor, NOW);
+    }
+
+    private boolean isLastClaim(StoredRecord stored) {
+        return stored.record().claim() >= scope.claims();
     }
 
     private void act(SmallState state, int executor, Runner runner, List<Next> all) {
@@ -155,8 +124,7 @@ final class SmallCluster {
             firstOf(state, executor, at, both.prepare(), both.commit(), all);
             firstOf(state, executor, at, both.commit(), both.prepare(), all);
         } else if (!effects.waits(state, pending.get())) {
-            SmallEffects.Done done = effects.perform(state, pending.get(), at.epoch(), at.ticket());
-            judge(done, at);
+            SmallEffects.Done done = perform(state, pending.get(), at);
             Signal answer =
                     runner.answered().map(half -> joined(half, done.answer())).orElse(done.answer());
             all.add(signal(name(pending.get()), done.state(), executor, answer));
@@ -167,14 +135,9 @@ final class SmallCluster {
         if (at.phase().mayAbort()) {
             all.add(signal("is asked to abort", state, executor, new Signal.Abort("")));
         }
-        boolean successor = state.etcd()
-                .record()
-                .filter(stored -> at.owns(stored) && stored.record().claim() >= scope.claims())
-                .isEmpty();
+        boolean successor = !state.hasRecord(stored -> at.owns(stored) && isLastClaim(stored));
         if (state.clients().crashes() > 0 && successor) {
-            all.add(new Next(
-                    "executor-" + executor + " crashes",
-                    clients.crashed(state).withExecutor(executor, Optional.empty())));
+            all.add(next("crashes", state.with(state.clients().spending(1, 0)), executor, Optional.empty()));
         }
     }
 
@@ -183,13 +146,10 @@ final class SmallCluster {
      * refusal the other arrives in the same step, since its answer no longer matters.
      */
     private void half(SmallState state, int executor, Migration at, Effect.Send now, Effect.Send then, List<Next> all) {
-        SmallEffects.Done done = effects.perform(state, now, at.epoch(), at.ticket());
-        judge(done, at);
+        SmallEffects.Done done = perform(state, now, at);
         if (done.answer() instanceof Signal.Obeyed) {
-            Runner waiting = new Runner(at, Optional.of(then));
-            all.add(new Next(
-                    "executor-" + executor + " " + name(now),
-                    done.state().withExecutor(executor, Optional.of(waiting))));
+            Runner waiting = new Runner(at, Optional.of(then), Optional.empty());
+            all.add(next(name(now), done.state(), executor, Optional.of(waiting)));
         } else {
             SmallState after =
                     effects.perform(done.state(), then, at.epoch(), at.ticket()).state();
@@ -199,27 +159,14 @@ final class SmallCluster {
 
     /** The commit or the copy that goes with it has come to its end, and the other is still to come. */
     private void firstOf(SmallState state, int executor, Migration at, Effect now, Effect then, List<Next> all) {
-        SmallEffects.Done done = effects.perform(state, now, at.epoch(), at.ticket());
-        judge(done, at);
-        Runner waiting = new Runner(at, Optional.of(then), Optional.of((Signal.Answer) done.answer()));
-        all.add(new Next(
-                "executor-" + executor + " " + name(now), done.state().withExecutor(executor, Optional.of(waiting))));
+        SmallEffects.Done done = perform(state, now, at);
+        Runner waiting = new Runner(at, Optional.of(then), Optional.of(done.answer()));
+        all.add(next(name(now), done.state(), executor, Optional.of(waiting)));
     }
 
     /** What a commit and the command that went with it answer together, in whatever order they came to their ends. */
-    private static Signal joined(Signal.Answer one, Signal other) {
-        Signal committed = isOfStore(one) ? other : one;
-        Signal ofStore = isOfStore(one) ? one : other;
-        if (!(committed instanceof Signal.Persisted persisted)) {
-            return committed;
-        }
-        CommandOutcome outcome =
-                ofStore instanceof Signal.Obeyed obeyed ? obeyed.outcome() : ((Signal.Disobeyed) ofStore).outcome();
-        return new Signal.Persisted(persisted.ticket(), persisted.stored(), Optional.of(outcome));
-    }
-
-    private static boolean isOfStore(Signal answer) {
-        return answer instanceof Signal.Obeyed || answer instanceof Signal.Disobeyed;
+    private static Signal joined(Signal one, Signal other) {
+        return Signals.outcome(one).isPresent() ? Signals.ofCutOver(other, one) : Signals.ofCutOver(one, other);
     }
 
     private Next delay(SmallState state, int executor, Runner runner, Effect pending) {
@@ -235,44 +182,41 @@ final class SmallCluster {
         } else if (changes) {
             bag.add(new Delayed(pending, at.epoch()));
         }
-        SmallState late = clients.delayed(state).withDelayed(bag);
+        SmallState late = state.with(state.clients().spending(0, 1)).withDelayed(bag);
         // Of a commit and its copy only the commit has to answer.
         Signal answered = runner.answered()
-                .filter(half -> !isOfStore(half))
-                .map(Signal.class::cast)
+                .filter(half -> Signals.outcome(half).isEmpty())
                 .orElseGet(() -> new Signal.Failed(at.ticket(), ""));
         return signal("gives up waiting for " + name(pending), late, executor, answered);
     }
 
-    private static void judge(SmallEffects.Done done, Migration at) {
-        boolean current = done.state().etcd().record().filter(at::owns).isPresent();
-        if (done.answer() instanceof Signal.Disobeyed refused && current) {
+    private SmallEffects.Done perform(SmallState state, Effect effect, Migration at) {
+        SmallEffects.Done done = effects.perform(state, effect, at.epoch(), at.ticket());
+        if (done.answer() instanceof Signal.Disobeyed refused && done.state().hasRecord(at::owns)) {
             throw new Violation("the current claim is never refused", at.phase() + ": " + refused.outcome());
         }
+        return done;
     }
 
     private Next signal(String what, SmallState state, int executor, Signal signal) {
         Migration at = state.executors().get(executor).orElseThrow().migration();
-        Step step;
-        try {
-            step = protocol.step(at, signal, NOW);
-        } catch (IllegalStateException e) {
-            throw new Violation("the protocol knows what to do, whatever comes", String.valueOf(e.getMessage()));
-        }
-        return next(what, state, executor, step);
+        return next(what, state, executor, Signals.step(protocol, at, signal, NOW));
     }
 
     private static Next next(String what, SmallState state, int executor, Step step) {
         Migration after = step.next();
         boolean over = after.phase().isEnd();
         Optional<Effect> pending = step.effect().map(SmallCluster::plain);
-        if (over && state.etcd().record().filter(after::owns).isPresent()) {
+        if (over && state.hasRecord(after::owns)) {
             throw new Violation(
                     "the holder of the claim continues", after.phase() + " with its own record: " + state.etcd());
         }
-        Optional<Runner> runner = over ? Optional.empty() : Optional.of(new Runner(plain(after), pending));
-        return new Next(
-                "executor-" + executor + " " + what + " -> " + after.phase(), state.withExecutor(executor, runner));
+        Runner runner = new Runner(plain(after), pending, Optional.empty());
+        return next(what + " -> " + after.phase(), state, executor, over ? Optional.empty() : Optional.of(runner));
+    }
+
+    private static Next next(String what, SmallState state, int executor, Optional<Runner> runner) {
+        return new Next("executor-" + executor + " " + what, state.withExecutor(executor, runner));
     }
 
     /** Without what no rule looks at, so that ways which led to the same are the same. */
@@ -337,14 +281,12 @@ final class SmallCluster {
         clients.check(state);
     }
 
-    /** What must hold where nothing more can happen, unless only because no claims are left. */
+    /** Where nothing more can happen, unless only because no claims are left, the item is free and no record is left. */
     void checkEnd(SmallState state) {
-        boolean claimsUsedUp = state.etcd()
-                .record()
-                .filter(stored -> stored.record().claim() >= scope.claims())
-                .isPresent();
-        if (!claimsUsedUp) {
-            clients.checkEnd(state);
+        Home home = state.etcd().home();
+        boolean free = state.etcd().record().isEmpty() && Invariants.isOwner(home, state.effective(home.partition()));
+        if (!free && !state.hasRecord(this::isLastClaim)) {
+            throw new Violation("every migration ends, and nothing stays frozen for ever", state.toString());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.simulation;
 
-import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Effect;
@@ -12,28 +11,15 @@ import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
-import io.foreshard.core.store.OwnerRecord;
-import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.simulation.SmallState.Etcd;
 import io.foreshard.simulation.SmallState.Store;
-import java.util.List;
 import java.util.Optional;
 
 /** What an effect does to a small state, in one atomic step, and what it answers. Stateless. */
-final class SmallEffects {
-
-    private final DefaultRule rule;
-    private final String customer;
-    private final StoreRules rules;
-
-    SmallEffects(DefaultRule rule, String customer, StoreRules rules) {
-        this.rule = rule;
-        this.customer = customer;
-        this.rules = rules;
-    }
+record SmallEffects(StoreRules rules) {
 
     /** What the state is afterwards, and what the migration is answered. */
     record Done(SmallState state, Signal answer) {}
@@ -43,78 +29,51 @@ final class SmallEffects {
         return effect instanceof Effect.Send send
                 && send.command().kind() == StoreCommand.Kind.FREEZE
                 && rules.drains()
-                && state.stores().get(index(send.partition())).admitted() != 0;
+                && state.store(send.partition()).admitted() != 0;
     }
 
+    /** A compare-and-swap whose compare fails answers as a read of the record does. */
     Done perform(SmallState state, Effect effect, long epoch, long ticket) {
-        if (effect instanceof Effect.CreateRecord create) {
+        Etcd etcd = state.etcd();
+        long revision = etcd.record().map(StoredRecord::revision).orElse(0L);
+        if (effect instanceof Effect.CreateRecord create && revision == 0) {
             return create(state, create.record(), ticket);
-        } else if (effect instanceof Effect.PersistRecord persist) {
-            return persist(state, persist, epoch, ticket);
-        } else if (effect instanceof Effect.Commit commit) {
-            return commit(state, commit, ticket);
-        } else if (effect instanceof Effect.RemoveRecord remove) {
-            return remove(state, remove.revision(), ticket);
+        } else if (effect instanceof Effect.PersistRecord persist && persist.revision() == revision) {
+            return write(state, etcd.home(), persist.record(), epoch, ticket);
+        } else if (effect instanceof Effect.Commit commit && commit.revision() == revision) {
+            return commit(state, commit.record(), commit.newHome(), ticket);
+        } else if (effect instanceof Effect.RemoveRecord remove && remove.revision() == revision) {
+            Etcd after = new Etcd(etcd.home(), Optional.empty(), etcd.changes(), etcd.attempts());
+            return new Done(state.with(after), new Signal.Removed(ticket));
         } else if (effect instanceof Effect.Inspect inspect) {
             return inspect(state, inspect, ticket);
         } else if (effect instanceof Effect.Send send) {
-            return command(state, send, ticket);
+            return command(state, send.partition(), send.command(), ticket);
         }
-        return new Done(state, new Signal.Seen(ticket, state.etcd().record()));
+        return new Done(state, new Signal.Seen(ticket, etcd.record()));
     }
 
     private static Done create(SmallState state, MigrationRecord record, long ticket) {
-        Etcd etcd = state.etcd();
-        if (etcd.record().isPresent()) {
-            return new Done(state, new Signal.Seen(ticket, etcd.record()));
-        }
-        if (!etcd.home().equals(record.sourceHome())) {
-            return new Done(state, new Signal.Declined(ticket, ""));
-        }
-        int attempts = etcd.attempts() + 1;
-        StoredRecord stored = new StoredRecord(record, 1 + attempts, etcd.changes() + 1);
-        Etcd after = new Etcd(etcd.home(), Optional.of(stored), etcd.changes() + 1, attempts);
-        return new Done(state.with(after), new Signal.Persisted(ticket, stored));
+        int attempt = state.etcd().attempts() + 1;
+        return state.etcd().home().equals(record.sourceHome())
+                ? write(state, record.sourceHome(), record, 1L + attempt, ticket)
+                : new Done(state, new Signal.Declined(ticket, ""));
     }
 
-    private static boolean isAt(Etcd etcd, long revision) {
-        return etcd.record().filter(stored -> stored.revision() == revision).isPresent();
+    private static Done commit(SmallState state, MigrationRecord record, Home home, long ticket) {
+        return state.etcd().home().equals(record.sourceHome())
+                ? write(state.with(state.clients().knowing(home.epoch())), home, record, home.epoch(), ticket)
+                : new Done(state, new Signal.Declined(ticket, ""));
     }
 
-    private static Done persist(SmallState state, Effect.PersistRecord persist, long epoch, long ticket) {
+    private static Done write(SmallState state, Home home, MigrationRecord record, long epoch, long ticket) {
         Etcd etcd = state.etcd();
-        if (!isAt(etcd, persist.revision())) {
-            return new Done(state, new Signal.Seen(ticket, etcd.record()));
-        }
-        StoredRecord stored = new StoredRecord(persist.record(), epoch, etcd.changes() + 1);
-        SmallState after = state.with(new Etcd(etcd.home(), Optional.of(stored), etcd.changes() + 1, etcd.attempts()));
-        boolean aborts = persist.record().state() == MigrationState.ABORTING;
+        StoredRecord stored = new StoredRecord(record, epoch, etcd.changes() + 1);
+        int attempts = etcd.attempts() + (etcd.record().isEmpty() ? 1 : 0);
+        SmallState after = state.with(new Etcd(home, Optional.of(stored), stored.revision(), attempts));
+        boolean aborts = record.state() == MigrationState.ABORTING;
         return new Done(
                 aborts ? after.with(after.clients().afterAbort(epoch)) : after, new Signal.Persisted(ticket, stored));
-    }
-
-    private static Done commit(SmallState state, Effect.Commit commit, long ticket) {
-        Etcd etcd = state.etcd();
-        if (!isAt(etcd, commit.revision())) {
-            return new Done(state, new Signal.Seen(ticket, etcd.record()));
-        }
-        if (!etcd.home().equals(commit.record().sourceHome())) {
-            return new Done(state, new Signal.Declined(ticket, ""));
-        }
-        Home home = commit.newHome();
-        StoredRecord stored = new StoredRecord(commit.record(), home.epoch(), etcd.changes() + 1);
-        SmallState after = state.with(new Etcd(home, Optional.of(stored), etcd.changes() + 1, etcd.attempts()))
-                .with(state.clients().knowing(home.epoch()));
-        return new Done(after, new Signal.Persisted(ticket, stored));
-    }
-
-    private static Done remove(SmallState state, long revision, long ticket) {
-        Etcd etcd = state.etcd();
-        if (!isAt(etcd, revision)) {
-            return new Done(state, new Signal.Seen(ticket, etcd.record()));
-        }
-        Etcd after = new Etcd(etcd.home(), Optional.empty(), etcd.changes(), etcd.attempts());
-        return new Done(state.with(after), new Signal.Removed(ticket));
     }
 
     private Done inspect(SmallState state, Effect.Inspect inspect, long ticket) {
@@ -124,17 +83,14 @@ final class SmallEffects {
     }
 
     private Held held(SmallState state, PartitionId id, long operationsAfter) {
-        Store store = state.stores().get(index(id));
+        Store store = state.store(id);
         Optional<ItemSnapshot> copy = store.copy().map(held -> held.without(operationsAfter));
-        return new Held(store.own(), effective(id, store.own()), copy, 0);
+        return new Held(store.own(), state.effective(id), copy, 0);
     }
 
-    private Done command(SmallState state, Effect.Send send, long ticket) {
-        int index = index(send.partition());
-        Store store = state.stores().get(index);
-        StoreCommand command = send.command();
-        CommandRules.Decision decision =
-                rules.decide(store.own(), effective(send.partition(), store.own()), store.version(), command);
+    private Done command(SmallState state, PartitionId id, StoreCommand command, long ticket) {
+        Store store = state.store(id);
+        CommandRules.Decision decision = rules.decide(store.own(), state.effective(id), store.version(), command);
         Fence before = store.own().fence();
         if (decision.done() && command.fence().compareTo(before) < 0) {
             throw new Violation("a lower pair changes nothing", command + " after " + before);
@@ -152,20 +108,6 @@ final class SmallEffects {
                         .map(held -> held.without(freeze.knownVersion()))
                 : Optional.empty();
         CommandOutcome outcome = new CommandOutcome(decision.done(), decision.record(), after.version(), finalCopy);
-        return new Done(
-                state.withStore(index, after),
-                decision.done() ? new Signal.Obeyed(ticket, outcome) : new Signal.Disobeyed(ticket, outcome));
-    }
-
-    OwnerRecord effective(PartitionId id, OwnerRecord own) {
-        return OwnerRules.effective(id, customer, own, Optional.empty(), rule);
-    }
-
-    List<PartitionId> partitions() {
-        return rule.partitions();
-    }
-
-    int index(PartitionId id) {
-        return rule.partitions().indexOf(id);
+        return new Done(state.withStore(id, after), Signals.ofCommand(ticket, outcome));
     }
 }

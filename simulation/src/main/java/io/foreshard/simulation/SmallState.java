@@ -1,15 +1,20 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.OwnerRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One state of the smallest cluster: one item, two stores, two executors, clients that know every committed epoch. Immutable;
@@ -19,6 +24,10 @@ import java.util.Optional;
  */
 record SmallState(
         Etcd etcd, List<Store> stores, List<Optional<Runner>> executors, List<Delayed> delayed, Clients clients) {
+
+    static final ItemId ITEM = new ItemId("customer", "item");
+    static final List<PartitionId> PARTITIONS = List.of(new PartitionId("store-1"), new PartitionId("store-2"));
+    static final DefaultRule RULE = new DefaultRule(PARTITIONS, 1);
 
     SmallState {
         stores = List.copyOf(stores);
@@ -43,11 +52,7 @@ record SmallState(
      * @param pending the effect whose answer the migration waits for
      * @param answered what one half of it has answered already
      */
-    record Runner(Migration migration, Optional<Effect> pending, Optional<Signal.Answer> answered) {
-        Runner(Migration migration, Optional<Effect> pending) {
-            this(migration, pending, Optional.empty());
-        }
-    }
+    record Runner(Migration migration, Optional<Effect> pending, Optional<Signal> answered) {}
 
     /** @param epoch of the attempt that sent it */
     record Delayed(Effect effect, long epoch) {}
@@ -97,9 +102,23 @@ record SmallState(
             return new Clients(wanted, retries, applied, version, known, more, crashes, delays);
         }
 
-        Clients withBudget(int crashesLeft, int delaysLeft) {
-            return new Clients(wanted, retries, applied, version, known, decidedAgainst, crashesLeft, delaysLeft);
+        Clients spending(int crashed, int late) {
+            return new Clients(
+                    wanted, retries, applied, version, known, decidedAgainst, crashes - crashed, delays - late);
         }
+    }
+
+    Store store(PartitionId id) {
+        return stores.get(PARTITIONS.indexOf(id));
+    }
+
+    OwnerRecord effective(PartitionId id) {
+        return OwnerRules.effective(id, ITEM.customerId(), store(id).own(), Optional.empty(), RULE);
+    }
+
+    /** Whether there is a record of which this holds. */
+    boolean hasRecord(Predicate<StoredRecord> condition) {
+        return etcd.record().filter(condition).isPresent();
     }
 
     SmallState with(Etcd changed) {
@@ -110,8 +129,8 @@ record SmallState(
         return new SmallState(etcd, stores, executors, delayed, changed);
     }
 
-    SmallState withStore(int index, Store changed) {
-        return new SmallState(etcd, replaced(stores, index, changed), executors, delayed, clients);
+    SmallState withStore(PartitionId id, Store changed) {
+        return new SmallState(etcd, replaced(stores, PARTITIONS.indexOf(id), changed), executors, delayed, clients);
     }
 
     SmallState withExecutor(int index, Optional<Runner> changed) {
