@@ -1,12 +1,10 @@
 package io.foreshard.simulation;
 
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
 
 /**
  * Runs a stretch of seeds on all cores, each seed on one thread; stops soon after the first violation. To be run once.
@@ -22,9 +20,8 @@ final class Campaign {
     private final AtomicLong next;
     private final Report report = new Report();
     private final long startedNanos = System.nanoTime();
-    private volatile boolean violated;
-    private volatile @Nullable Throwable defect;
-    private long toldNanos = startedNanos;
+    private volatile boolean stopped;
+    private long reportedNanos = startedNanos;
 
     Campaign(long first, long seeds, Optional<Bug> bug, PrintWriter progress) {
         this.first = first;
@@ -34,43 +31,37 @@ final class Campaign {
         this.next = new AtomicLong(first);
     }
 
-    Report run() throws InterruptedException {
-        List<Thread> workers = new ArrayList<>();
-        int count = (int) Math.min(seeds, Runtime.getRuntime().availableProcessors());
-        for (int i = 0; i < count; i++) {
-            Thread worker = new Thread(this::work, "seeds-" + i);
-            worker.setUncaughtExceptionHandler((thread, thrown) -> defect = thrown);
-            workers.add(worker);
-            worker.start();
-        }
-        for (Thread worker : workers) {
-            worker.join();
-        }
-        Throwable found = defect;
-        if (found != null) {
-            throw new IllegalStateException("the simulation itself failed", found);
+    Report run() {
+        int cores = Runtime.getRuntime().availableProcessors();
+        try {
+            IntStream.range(0, cores).parallel().forEach(core -> work());
+        } catch (RuntimeException e) {
+            stopped = true;
+            throw new IllegalStateException("the simulation itself failed", e);
         }
         report.tookNanos(System.nanoTime() - startedNanos);
         return report;
     }
 
+    /** Seeds are taken in their order, so none below a violation is left out. */
     private void work() {
-        while (!violated && defect == null) {
+        while (!stopped) {
             long seed = next.getAndIncrement();
             if (seed - first >= seeds) {
                 return;
             }
-            Seed.Outcome outcome = Seed.run(seed, bug, false);
-            violated |= outcome.violation().isPresent();
-            add(outcome);
+            add(Seed.run(seed, bug, false));
         }
     }
 
     private synchronized void add(Seed.Outcome outcome) {
         report.add(outcome);
+        if (outcome.violation().isPresent()) {
+            stopped = true;
+        }
         long now = System.nanoTime();
-        if (now - toldNanos > PROGRESS_EVERY_NANOS) {
-            toldNanos = now;
+        if (now - reportedNanos > PROGRESS_EVERY_NANOS) {
+            reportedNanos = now;
             progress.printf(
                     Locale.ROOT,
                     "%d of %d seeds, %d events, %.0f seeds/s%n",

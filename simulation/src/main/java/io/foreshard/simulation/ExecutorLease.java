@@ -1,6 +1,5 @@
 package io.foreshard.simulation;
 
-
 /**
  * The session lease of one incarnation of an executor: its own belief ends before what etcd holds, counted on the monotonic
  * clock from the sending of the last keep-alive that was answered. Mutable; belongs to one thread.

@@ -3,7 +3,6 @@ package io.foreshard.simulation;
 import io.foreshard.simulation.SmallCluster.Scope;
 import java.io.PrintWriter;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -55,7 +54,7 @@ public final class Simulate implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         if (listBugs) {
             Arrays.stream(Bug.values()).map(Bug::id).forEach(out::println);
@@ -112,11 +111,9 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private static void printStory(long seed, Optional<Bug> bug, PrintWriter out) {
-        Seed.Outcome outcome = Seed.run(seed, bug, true);
-        List<String> story = outcome.story();
         out.println();
         out.println("The story of seed " + seed + ":");
-        story.forEach(out::println);
+        Seed.run(seed, bug, true).story().forEach(out::println);
         out.println();
         out.println("Again: scripts/simulate --seed " + seed + " --seeds 1"
                 + bug.map(taken -> " --bug " + taken.id()).orElse(""));

@@ -21,7 +21,7 @@ class ProtocolSimulationTest {
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
     @Test
-    void a_fixed_set_of_seeds_breaks_no_invariant_and_meets_every_kind_of_fault() throws InterruptedException {
+    void a_fixed_set_of_seeds_breaks_no_invariant_and_meets_every_kind_of_fault() {
         Report report = new Campaign(1, FIXED_SEEDS, Optional.empty(), NOWHERE).run();
         assertHolds(report);
         assertTrue(report.events() >= 200 * FIXED_SEEDS, () -> report.events() + " events");
@@ -32,14 +32,14 @@ class ProtocolSimulationTest {
     }
 
     @Test
-    void fresh_seeds_break_no_invariant() throws InterruptedException {
+    void fresh_seeds_break_no_invariant() {
         long first = System.nanoTime() >>> 10;
         assertHolds(new Campaign(first, FRESH_SEEDS, Optional.empty(), NOWHERE).run());
     }
 
     @ParameterizedTest
     @EnumSource(Bug.class)
-    void every_removed_rule_leads_to_a_violation(Bug bug) throws InterruptedException {
+    void every_removed_rule_leads_to_a_violation(Bug bug) {
         Report report = new Campaign(1, SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
         assertTrue(report.firstViolation().isPresent(), () -> bug + " was not noticed in " + report.seeds() + " seeds");
     }
