@@ -64,8 +64,4 @@ final class AwaitedHomes {
             });
         }
     }
-
-    int count() {
-        return byItem.size();
-    }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.partitions.etcd;
 
-import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.EtcdConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.Region;
@@ -14,7 +13,7 @@ public final class ConfiguredEtcd {
     public static EtcdOptions options(EtcdConfiguration configuration, Region from) {
         String scheme = configuration.tls().enabled() ? "https" : "http";
         EtcdOptions options = EtcdOptions.of(configuration.endpointsFrom(from).stream()
-                        .map(endpoint -> uri(scheme, endpoint))
+                        .map(endpoint -> URI.create(scheme + "://" + endpoint))
                         .toList())
                 .withPrefix(configuration.prefix())
                 .withCallTimeout(configuration.requestTimeout())
@@ -25,9 +24,5 @@ public final class ConfiguredEtcd {
                     new EtcdOptions.Credentials(configuration.user().get(), password));
         }
         return options;
-    }
-
-    private static URI uri(String scheme, Endpoint endpoint) {
-        return URI.create(scheme + "://" + endpoint);
     }
 }

@@ -1,13 +1,10 @@
 package io.foreshard.partitions.etcd;
 
+import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
-import io.etcd.jetcd.options.PutOption;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +28,6 @@ public final class ControlKeys {
     public static final List<String> LIMITS = List.of(MAX_MIGRATIONS, MAX_FROZEN, COPY_BYTES_PER_SECOND);
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlKeys.class);
-    private static final Duration RELIST_EVERY = Duration.ofMinutes(1);
     private static final String PAUSE_ALL = "pause/all";
     private static final String PAUSE_REGION = "pause/region/";
     private static final String PAUSE_ITEM = "pause/item/";
@@ -49,20 +45,20 @@ public final class ControlKeys {
     }
 
     public void pauseAll(String reason) {
-        putReason(PAUSE_ALL, reason);
+        put(PAUSE_ALL, Json.of("reason", reason));
     }
 
     public void pause(Region region, String reason) {
-        putReason(PAUSE_REGION + region, reason);
+        put(PAUSE_REGION + region, Json.of("reason", reason));
     }
 
     public void pause(ItemId item, String reason) {
-        putReason(PAUSE_ITEM + item.key(), reason);
+        put(PAUSE_ITEM + item.key(), Json.of("reason", reason));
     }
 
     /** Lets an item be copied and followed, but not cut over. */
     public void hold(ItemId item, String reason) {
-        putReason(HOLD + item.key(), reason);
+        put(HOLD + item.key(), Json.of("reason", reason));
     }
 
     public void endHold(ItemId item) {
@@ -71,12 +67,7 @@ public final class ControlKeys {
 
     /** Wants this migration aborted; without effect once it is committed, and on any other migration of the item. */
     public void cancel(ItemId item, String migrationId) {
-        put(
-                CANCEL + item.key(),
-                Op.put(
-                        Keys.bytes(prefix + CANCEL + item.key()),
-                        Json.bytes(Json.object().put("migration", migrationId)),
-                        PutOption.DEFAULT));
+        put(CANCEL + item.key(), Json.of("migration", migrationId));
     }
 
     /** Withdraws the cancellation, when it is done or too late. */
@@ -86,7 +77,7 @@ public final class ControlKeys {
 
     /** Lets nothing more move into a partition. */
     public void drain(PartitionId partition, String reason) {
-        putReason(DRAIN + partition, reason);
+        put(DRAIN + partition, Json.of("reason", reason));
     }
 
     public void endDrain(PartitionId partition) {
@@ -111,12 +102,7 @@ public final class ControlKeys {
             throw new IllegalArgumentException(
                     "limit " + name + " = " + value + ": expected one of " + LIMITS + " and no negative value");
         }
-        put(
-                LIMIT + name,
-                Op.put(
-                        Keys.bytes(prefix + LIMIT + name),
-                        Json.bytes(Json.object().put("value", value)),
-                        PutOption.DEFAULT));
+        put(LIMIT + name, Json.of("value", value));
     }
 
     public void unlimit(String name) {
@@ -126,7 +112,7 @@ public final class ControlKeys {
     /** What is set now. */
     public OperatorControls read() {
         Map<String, KeyValue> values = new HashMap<>();
-        for (KeyValue stored : client.await(PagedRange.read(client, prefix)).entries()) {
+        for (KeyValue stored : client.list(prefix)) {
             values.put(Keys.text(stored.getKey()).substring(prefix.length()), stored);
         }
         return controls(values, false);
@@ -137,7 +123,6 @@ public final class ControlKeys {
         return new WatchedKeys<>(
                 client,
                 prefix,
-                RELIST_EVERY,
                 stored -> stored,
                 snapshot -> listener.accept(controls(snapshot.values(), snapshot.inDoubt())));
     }
@@ -158,13 +143,11 @@ public final class ControlKeys {
                 } else if (name.startsWith(HOLD)) {
                     held.put(ItemId.parse(name.substring(HOLD.length())), reason(stored));
                 } else if (name.startsWith(CANCEL)) {
-                    cancelled.put(
-                            ItemId.parse(name.substring(CANCEL.length())),
-                            Json.read(stored, node -> Json.text(node, "migration")));
+                    cancelled.put(ItemId.parse(name.substring(CANCEL.length())), Json.text(stored, "migration"));
                 } else if (name.startsWith(DRAIN)) {
                     draining.add(new PartitionId(name.substring(DRAIN.length())));
                 } else if (name.startsWith(LIMIT)) {
-                    limits.put(name.substring(LIMIT.length()), Json.read(stored, node -> Json.number(node, "value")));
+                    limits.put(name.substring(LIMIT.length()), Json.number(stored, "value"));
                 }
             } catch (RuntimeException e) {
                 LOG.warn("operator setting {} is left out: {}", name, e.getMessage());
@@ -177,24 +160,17 @@ public final class ControlKeys {
     /** A pause holds even if its reason cannot be read. */
     private static String reason(KeyValue stored) {
         try {
-            return Json.read(stored, node -> Json.text(node, "reason"));
+            return Json.text(stored, "reason");
         } catch (ControlPlaneException e) {
             return "unknown";
         }
     }
 
-    private void putReason(String name, String reason) {
-        put(
-                name,
-                Op.put(Keys.bytes(prefix + name), Json.bytes(Json.object().put("reason", reason)), PutOption.DEFAULT));
-    }
-
-    private void put(String name, Op put) {
-        client.await(client.transact("set " + prefix + name, List.of(), List.of(put), List.of()));
+    private void put(String name, ByteSequence value) {
+        client.change("set " + prefix + name, List.of(), Ops.put(prefix + name, value));
     }
 
     private void delete(String name) {
-        Op delete = Op.delete(Keys.bytes(prefix + name), DeleteOption.DEFAULT);
-        client.await(client.transact("delete " + prefix + name, List.of(), List.of(delete), List.of()));
+        client.change("delete " + prefix + name, List.of(), Ops.delete(prefix + name));
     }
 }

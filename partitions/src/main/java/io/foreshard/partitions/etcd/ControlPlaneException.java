@@ -14,6 +14,10 @@ public final class ControlPlaneException extends RuntimeException {
         this.code = code;
     }
 
+    ControlPlaneException(Code code, String message) {
+        this(code, message, null);
+    }
+
     public Code code() {
         return code;
     }

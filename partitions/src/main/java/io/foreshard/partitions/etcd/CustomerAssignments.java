@@ -4,9 +4,6 @@ import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
-import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.PutOption;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -91,8 +88,7 @@ public final class CustomerAssignments {
         }
         throw new ControlPlaneException(
                 ControlPlaneException.Code.OVERLOADED,
-                "the home of customer " + customerId + " was changed by others all the time; try again",
-                null);
+                "the home of customer " + customerId + " was changed by others all the time; try again");
     }
 
     /**
@@ -102,8 +98,7 @@ public final class CustomerAssignments {
      */
     public void completeAll() {
         Optional<StoreException> failure = Optional.empty();
-        for (KeyValue stored :
-                client.await(PagedRange.read(client, keys.assignments())).entries()) {
+        for (KeyValue stored : client.list(keys.assignments())) {
             String customerId = Keys.afterBucket(Keys.text(stored.getKey()), keys.assignments());
             try {
                 see(customerId).reservation().ifPresent(this::complete);
@@ -124,17 +119,15 @@ public final class CustomerAssignments {
     /** Empty if another process was faster. */
     private Optional<Reservation> reserve(String customerId, PartitionId partition, Seen seen) {
         EpochBase base = seen.base();
-        TxnResponse answer = client.await(client.transact(
+        TxnResponse answer = client.change(
                 "reserve an epoch for customer " + customerId,
                 List.of(
-                        ShardMap.unchanged(keys.assignment(customerId), 0),
-                        ShardMap.unchanged(keys.mapCustomer(customerId), seen.presentRevision()),
+                        Ops.unchanged(keys.assignment(customerId), 0),
+                        Ops.unchanged(keys.mapCustomer(customerId), seen.presentRevision()),
                         base.unchanged()),
-                List.of(Op.put(
-                        Keys.bytes(keys.assignment(customerId)),
-                        Json.bytes(Json.object().put("home", partition.name()).put("base", base.value())),
-                        PutOption.DEFAULT)),
-                List.of()));
+                Ops.put(
+                        keys.assignment(customerId),
+                        Json.bytes(Json.object().put("home", partition.name()).put("base", base.value()))));
         long revision = answer.getHeader().getRevision();
         Home next = new Home(partition, revision + base.value());
         return answer.isSucceeded()
@@ -168,12 +161,10 @@ public final class CustomerAssignments {
     /** What the stores have and the map has lost. */
     private void publish(String customerId, long presentRevision, Home known) {
         String entry = keys.mapCustomer(customerId);
-        MapEntry found = new MapEntry(known, Optional.empty(), Optional.empty(), 0);
-        TxnResponse unused = client.await(client.transact(
+        client.change(
                 "restore the home of customer " + customerId,
-                List.of(ShardMap.unchanged(entry, presentRevision), ShardMap.unchanged(keys.assignment(customerId), 0)),
-                List.of(Op.put(Keys.bytes(entry), MapCodec.encode(found), PutOption.DEFAULT)),
-                List.of()));
+                List.of(Ops.unchanged(entry, presentRevision), Ops.unchanged(keys.assignment(customerId), 0)),
+                Ops.put(entry, MapCodec.encode(known)));
     }
 
     /** Without effect if the reservation or the customer's entry has changed. */
@@ -181,58 +172,54 @@ public final class CustomerAssignments {
         String entry = keys.mapCustomer(reservation.customerId());
         MapEntry next = new MapEntry(
                 reservation.next(), Optional.of(reservation.present().partition()), Optional.empty(), 0);
-        TxnResponse unused = client.await(client.transact(
+        client.change(
                 "assign customer " + reservation.customerId(),
-                List.of(unchanged(reservation), ShardMap.unchanged(entry, reservation.presentRevision())),
-                List.of(Op.put(Keys.bytes(entry), MapCodec.encode(next), PutOption.DEFAULT), end(reservation)),
-                List.of()));
+                List.of(unchanged(reservation), Ops.unchanged(entry, reservation.presentRevision())),
+                Ops.put(entry, MapCodec.encode(next)),
+                end(reservation));
     }
 
     /** Only after the present home has refused: then no store has obeyed it. */
     private void cancel(Reservation reservation) {
-        TxnResponse unused = client.await(client.transact(
+        client.change(
                 "cancel the assignment of customer " + reservation.customerId(),
                 List.of(unchanged(reservation)),
-                List.of(end(reservation)),
-                List.of()));
+                end(reservation));
     }
 
     private Cmp unchanged(Reservation reservation) {
-        return ShardMap.unchanged(keys.assignment(reservation.customerId()), reservation.revision());
+        return Ops.unchanged(keys.assignment(reservation.customerId()), reservation.revision());
     }
 
     private Op end(Reservation reservation) {
-        return Op.delete(Keys.bytes(keys.assignment(reservation.customerId())), DeleteOption.DEFAULT);
+        return Ops.delete(keys.assignment(reservation.customerId()));
     }
 
     private Seen see(String customerId) {
         List<Op> reads = new ArrayList<>(ShardMap.lookups(keys, new ItemId(customerId, "-")));
-        reads.add(PagedRange.first(keys.itemsOf(customerId)));
-        reads.add(Op.get(Keys.bytes(keys.assignment(customerId)), GetOption.DEFAULT));
-        reads.add(Op.get(Keys.bytes(keys.epochFloor()), GetOption.DEFAULT));
+        reads.add(PagedRange.of(keys.itemsOf(customerId), 0).firstPage());
+        reads.add(Ops.get(keys.assignment(customerId)));
+        reads.add(Ops.get(keys.epochFloor()));
         TxnResponse answer = client.await(client.readAll("the home of customer " + customerId, reads));
-        var found = answer.getGetResponses();
-        Optional<MapEntry> own = ShardMap.first(found.get(1)).map(MapCodec::entry);
+        Optional<MapEntry> own = Ops.found(answer, 1).map(MapCodec::entry);
         Home present = own.map(MapEntry::home)
-                .orElseGet(() -> ShardMap.first(found.get(2))
+                .orElseGet(() -> Ops.found(answer, 2)
                         .map(MapCodec::rule)
                         .orElseThrow(() -> new ControlPlaneException(
-                                ControlPlaneException.Code.BROKEN,
-                                "etcd holds no default rule; run foreshard init",
-                                null))
+                                ControlPlaneException.Code.BROKEN, "etcd holds no default rule; run foreshard init"))
                         .homeOf(customerId));
         long presentRevision = own.map(MapEntry::modRevision).orElse(0L);
         return new Seen(
                 present,
                 presentRevision,
-                !found.get(3).getKvs().isEmpty(),
-                EpochBase.of(keys.epochFloor(), ShardMap.first(found.get(5))),
-                ShardMap.first(found.get(4)).map(stored -> reservation(customerId, present, presentRevision, stored)));
+                Ops.found(answer, 3).isPresent(),
+                EpochBase.of(keys.epochFloor(), Ops.found(answer, 5)),
+                Ops.found(answer, 4).map(stored -> reservation(customerId, present, presentRevision, stored)));
     }
 
     private static Reservation reservation(String customerId, Home present, long presentRevision, KeyValue stored) {
-        PartitionId partition = new PartitionId(Json.read(stored, node -> Json.text(node, "home")));
-        long epoch = stored.getCreateRevision() + Json.read(stored, node -> Json.number(node, "base"));
+        PartitionId partition = new PartitionId(Json.text(stored, "home"));
+        long epoch = stored.getCreateRevision() + Json.number(stored, "base");
         return new Reservation(
                 customerId, present, presentRevision, new Home(partition, epoch), stored.getModRevision());
     }

@@ -1,14 +1,9 @@
 package io.foreshard.partitions.etcd;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
-import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.PutOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -51,17 +46,14 @@ public final class Election {
         if (leaseId.isEmpty()) {
             return false;
         }
-        PutOption underLease =
-                PutOption.builder().withLeaseId(leaseId.getAsLong()).build();
-        ObjectNode value = Json.object().put("leader", candidate);
         TxnResponse answer = client.await(client.transact(
                 "campaign for " + key,
-                List.of(new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(0))),
-                List.of(Op.put(Keys.bytes(key), Json.bytes(value), underLease)),
-                List.of(Op.get(Keys.bytes(key), GetOption.DEFAULT))));
+                List.of(Ops.unchanged(key, 0)),
+                List.of(Ops.putUnderLease(key, Json.of("leader", candidate), leaseId.getAsLong())),
+                List.of(Ops.get(key))));
         long number = answer.isSucceeded()
                 ? answer.getHeader().getRevision()
-                : ShardMap.first(answer.getGetResponses().get(0))
+                : Ops.found(answer, 0)
                         .filter(stored -> stored.getLease() == leaseId.getAsLong())
                         .map(KeyValue::getCreateRevision)
                         .orElse(0L);
@@ -79,8 +71,7 @@ public final class Election {
 
     /** The present leader. */
     public Optional<String> leader() {
-        return ShardMap.first(client.await(client.get(key, GetOption.DEFAULT)))
-                .map(stored -> Json.read(stored, node -> Json.text(node, "leader")));
+        return client.find(key).map(stored -> Json.text(stored, "leader"));
     }
 
     /** Lets somebody else lead. */
@@ -88,11 +79,7 @@ public final class Election {
         Term term = won;
         won = Term.NONE;
         if (term.number() != 0) {
-            client.await(client.transact(
-                    "resign from " + key,
-                    List.of(holds(term)),
-                    List.of(Op.delete(Keys.bytes(key), DeleteOption.DEFAULT)),
-                    List.of()));
+            client.change("resign from " + key, List.of(holds(term)), Ops.delete(key));
         }
     }
 

@@ -2,7 +2,6 @@ package io.foreshard.partitions.etcd;
 
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Cmp;
-import io.etcd.jetcd.options.GetOption;
 import java.util.Optional;
 
 /**
@@ -16,17 +15,15 @@ record EpochBase(long value, long modRevision, String key) {
 
     static EpochBase read(EtcdClient client) {
         String key = client.keys().epochFloor();
-        Optional<KeyValue> stored = ShardMap.first(client.await(client.get(key, GetOption.DEFAULT)));
-        return of(key, stored);
+        return of(key, client.find(key));
     }
 
     static EpochBase of(String key, Optional<KeyValue> stored) {
-        return stored.map(entry ->
-                        new EpochBase(Json.read(entry, node -> Json.number(node, "base")), entry.getModRevision(), key))
+        return stored.map(entry -> new EpochBase(Json.number(entry, "base"), entry.getModRevision(), key))
                 .orElse(new EpochBase(0, 0, key));
     }
 
     Cmp unchanged() {
-        return ShardMap.unchanged(key, modRevision);
+        return Ops.unchanged(key, modRevision);
     }
 }

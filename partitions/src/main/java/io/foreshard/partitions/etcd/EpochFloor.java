@@ -1,8 +1,6 @@
 package io.foreshard.partitions.etcd;
 
 import io.etcd.jetcd.kv.TxnResponse;
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.PutOption;
 import java.util.List;
 
 /**
@@ -33,19 +31,12 @@ public final class EpochFloor {
         if (client.revision() + base.value() > highestFence) {
             return next();
         }
-        TxnResponse answer = client.await(client.transact(
-                "raise the epoch floor",
-                List.of(base.unchanged()),
-                List.of(Op.put(
-                        Keys.bytes(base.key()),
-                        Json.bytes(Json.object().put("base", highestFence)),
-                        PutOption.DEFAULT)),
-                List.of()));
+        TxnResponse answer = client.change(
+                "raise the epoch floor", List.of(base.unchanged()), Ops.put(base.key(), Json.of("base", highestFence)));
         if (!answer.isSucceeded()) {
             throw new ControlPlaneException(
                     ControlPlaneException.Code.OVERLOADED,
-                    "the epoch floor was changed meanwhile; look at it and try again",
-                    null);
+                    "the epoch floor was changed meanwhile; look at it and try again");
         }
         return next();
     }

@@ -1,13 +1,11 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import io.foreshard.partitions.tls.ClientTls;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -110,8 +108,8 @@ final class EtcdChannel implements AutoCloseable {
                 .retryMaxAttempts(2);
         password = currentPassword();
         options.credentials()
-                .ifPresent(
-                        credentials -> builder.user(bytes(credentials.user())).password(bytes(password)));
+                .ifPresent(credentials ->
+                        builder.user(Keys.bytes(credentials.user())).password(Keys.bytes(password)));
         boolean https = options.endpoints().stream().anyMatch(endpoint -> "https".equals(endpoint.getScheme()));
         if (https) {
             secure(builder);
@@ -127,10 +125,6 @@ final class EtcdChannel implements AutoCloseable {
         } catch (SSLException e) {
             throw new ControlPlaneException(Code.DENIED, "etcd TLS: " + e.getMessage(), e);
         }
-    }
-
-    private static ByteSequence bytes(String text) {
-        return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
     @Override

@@ -33,7 +33,8 @@ public final class EtcdCheck {
 
     /** Why etcd takes no writes now; empty if it does. */
     public List<String> alarms() {
-        AlarmResponse answer = client.await(client.alarms());
+        AlarmResponse answer = client.await(client.call(
+                "list alarms", false, etcd -> etcd.getMaintenanceClient().listAlarms()));
         long revision = client.revision();
         return answer.getAlarms().stream()
                 .map(AlarmMember::getAlarmType)
@@ -61,7 +62,11 @@ public final class EtcdCheck {
         }
         for (URI endpoint : client.options().endpoints()) {
             try {
-                long bytes = client.await(client.status(endpoint)).getDbSize();
+                var status = client.call(
+                        "ask " + endpoint + " for its status",
+                        false,
+                        etcd -> etcd.getMaintenanceClient().statusMember(endpoint.toString()));
+                long bytes = client.await(status).getDbSize();
                 if (bytes > LARGE_BYTES) {
                     found.add("the database of " + endpoint + " has " + (bytes >> 20)
                             + " MiB, and etcd takes no writes at its quota (2048 MiB by default): defragment it, or"

@@ -2,6 +2,7 @@ package io.foreshard.partitions.etcd;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.kv.CompactResponse;
 import io.etcd.jetcd.kv.GetResponse;
@@ -9,17 +10,16 @@ import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.lease.LeaseGrantResponse;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.lease.LeaseRevokeResponse;
-import io.etcd.jetcd.maintenance.AlarmResponse;
-import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.CompactOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
-import java.net.URI;
+import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -71,11 +71,8 @@ public final class EtcdClient implements AutoCloseable {
         this.failures = new EtcdFailures(
                 options.endpoints().stream().map(Object::toString).collect(Collectors.joining(",")));
         AtomicInteger threads = new AtomicInteger();
-        this.executor = Executors.newScheduledThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, THREAD_NAME + threads.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = Executors.newScheduledThreadPool(
+                THREADS, task -> DaemonThreads.of(THREAD_NAME + threads.incrementAndGet(), task));
         this.channel = new EtcdChannel(options);
     }
 
@@ -115,16 +112,22 @@ public final class EtcdClient implements AutoCloseable {
         return keys;
     }
 
-    ScheduledExecutorService executor() {
-        return executor;
-    }
-
     CompletableFuture<GetResponse> get(String key, GetOption option) {
         return get(Keys.bytes(key), option);
     }
 
     CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
         return read("read " + Keys.text(key), client -> client.getKVClient().get(key, option));
+    }
+
+    /** Reads one key, and waits for the answer. */
+    Optional<KeyValue> find(String key) {
+        return Ops.first(await(get(key, GetOption.DEFAULT)));
+    }
+
+    /** Reads all keys under a prefix at one revision, and waits for the answer. */
+    List<KeyValue> list(String prefix) {
+        return await(PagedRange.read(this, prefix)).entries();
     }
 
     /** Several reads at one revision. */
@@ -135,6 +138,11 @@ public final class EtcdClient implements AutoCloseable {
     /** One transaction; never repeated by this client, whatever comes of it. */
     CompletableFuture<TxnResponse> transact(String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
         return call(what, true, transaction(compares, changes, otherwise));
+    }
+
+    /** As {@link #transact}, and waits for the answer. */
+    TxnResponse change(String what, List<Cmp> compares, Op... changes) {
+        return await(transact(what, compares, List.of(changes), List.of()));
     }
 
     private static Function<Client, CompletableFuture<TxnResponse>> transaction(
@@ -160,20 +168,6 @@ public final class EtcdClient implements AutoCloseable {
     CompletableFuture<LeaseRevokeResponse> revokeLease(long lease) {
         return callAlways(
                 "revoke a lease", true, client -> client.getLeaseClient().revoke(lease));
-    }
-
-    /** Alarms that are raised, of all members. */
-    CompletableFuture<AlarmResponse> alarms() {
-        return call(
-                "list alarms", false, client -> client.getMaintenanceClient().listAlarms());
-    }
-
-    /** Version and size of one member. */
-    CompletableFuture<StatusResponse> status(URI endpoint) {
-        return call(
-                "ask " + endpoint + " for its status",
-                false,
-                client -> client.getMaintenanceClient().statusMember(endpoint.toString()));
     }
 
     /** Forgets all history before this revision: for tests and operators' tools. */
@@ -214,7 +208,9 @@ public final class EtcdClient implements AutoCloseable {
 
     /** Waits for an answer that is bounded by the call timeout already. */
     <T> T await(CompletableFuture<T> future) {
-        requireMayBlock();
+        if (Thread.currentThread().getName().startsWith(THREAD_NAME)) {
+            throw new IllegalStateException("a blocking call on a thread of the etcd client");
+        }
         try {
             return future.get();
         } catch (InterruptedException e) {
@@ -223,17 +219,6 @@ public final class EtcdClient implements AutoCloseable {
         } catch (ExecutionException e) {
             throw failures.map(e, "call", true);
         }
-    }
-
-    private static void requireMayBlock() {
-        if (Thread.currentThread().getName().startsWith(THREAD_NAME)) {
-            throw new IllegalStateException("a blocking call on a thread of the etcd client");
-        }
-    }
-
-    private static ControlPlaneException overloaded(String operation) {
-        return new ControlPlaneException(
-                Code.OVERLOADED, operation + ": " + MAX_IN_FLIGHT + " etcd calls are under way already", null);
     }
 
     /**
@@ -250,11 +235,13 @@ public final class EtcdClient implements AutoCloseable {
         return answer;
     }
 
-    private void later(Duration delay, Runnable task) {
+    /** Runs a task on a thread of this client; false if the client is closed. */
+    boolean later(Duration delay, Runnable task) {
         try {
             var unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("closed during a call", e);
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
         }
     }
 
@@ -265,10 +252,11 @@ public final class EtcdClient implements AutoCloseable {
         }
     }
 
-    private <T> CompletableFuture<T> call(
-            String operation, boolean change, Function<Client, CompletableFuture<T>> request) {
+    /** @param change whether it changes something, so that no answer means an unknown outcome */
+    <T> CompletableFuture<T> call(String operation, boolean change, Function<Client, CompletableFuture<T>> request) {
         if (!inFlight.tryAcquire()) {
-            return CompletableFuture.failedFuture(overloaded(operation));
+            return CompletableFuture.failedFuture(new ControlPlaneException(
+                    Code.OVERLOADED, operation + ": " + MAX_IN_FLIGHT + " etcd calls are under way already"));
         }
         return callAlways(operation, change, request).whenComplete((value, failure) -> inFlight.release());
     }

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.etcd;
 
+import com.google.common.base.Throwables;
 import io.etcd.jetcd.common.exception.ClosedClientException;
 import io.etcd.jetcd.common.exception.CompactedException;
 import io.etcd.jetcd.common.exception.EtcdException;
@@ -7,6 +8,7 @@ import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -15,13 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps what jetcd throws to one kind of failure, with what to do about it. */
-final class EtcdFailures {
-
-    private final String endpoints;
-
-    EtcdFailures(String endpoints) {
-        this.endpoints = endpoints;
-    }
+record EtcdFailures(String endpoints) {
 
     /** @param change whether the call changes something, so that no answer means an unknown outcome */
     ControlPlaneException map(Throwable failure, String operation, boolean change) {
@@ -30,7 +26,8 @@ final class EtcdFailures {
             return known;
         }
         Code code = code(cause, change);
-        return new ControlPlaneException(code, message(code, operation, cause), cause);
+        return new ControlPlaneException(
+                code, "etcd at " + endpoints + ": " + operation + ": " + explanation(code, cause), cause);
     }
 
     /** What a call of the client failed with; anything else is a defect. */
@@ -89,12 +86,7 @@ final class EtcdFailures {
 
     /** Under a request that was on its way; gRPC then does not always say that the server is unavailable. */
     private static boolean connectionBroke(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof IOException) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream().anyMatch(IOException.class::isInstance);
     }
 
     /** What etcd's own messages express more exactly than their status. */
@@ -119,16 +111,8 @@ final class EtcdFailures {
 
     /** Only a refused or timed-out connection attempt proves that nothing left this machine. */
     private static boolean neverSent(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException || cause instanceof java.net.UnknownHostException) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private String message(Code code, String operation, Throwable cause) {
-        return "etcd at " + endpoints + ": " + operation + ": " + explanation(code, cause);
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof ConnectException || cause instanceof UnknownHostException);
     }
 
     private static String explanation(Code code, Throwable cause) {
@@ -150,10 +134,7 @@ final class EtcdFailures {
     }
 
     private static String detail(Throwable cause) {
-        Throwable root = cause;
-        for (int depth = 0; root.getCause() != null && depth < 10; depth++) {
-            root = root.getCause();
-        }
+        Throwable root = Throwables.getRootCause(cause);
         @Nullable String text = root.getMessage();
         return text == null ? root.getClass().getSimpleName() : text;
     }

@@ -8,7 +8,6 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,6 +25,14 @@ final class Json {
 
     static ObjectNode object() {
         return MAPPER.createObjectNode().put("v", VERSION);
+    }
+
+    static ByteSequence of(String field, String value) {
+        return bytes(object().put(field, value));
+    }
+
+    static ByteSequence of(String field, long value) {
+        return bytes(object().put(field, value));
     }
 
     static ByteSequence bytes(ObjectNode value) {
@@ -48,7 +55,7 @@ final class Json {
         } catch (IOException | IllegalArgumentException e) {
             throw new ControlPlaneException(
                     Code.BROKEN,
-                    "etcd key " + entry.getKey().toString(StandardCharsets.UTF_8)
+                    "etcd key " + Keys.text(entry.getKey())
                             + " holds what this release cannot read: " + e.getMessage()
                             + "; if a newer release wrote it, run that one, and do not delete the key",
                     e);
@@ -57,6 +64,10 @@ final class Json {
 
     static String text(JsonNode node, String field) {
         return optionalText(node, field).orElseThrow(() -> missing(field));
+    }
+
+    static String text(KeyValue entry, String field) {
+        return read(entry, node -> text(node, field));
     }
 
     static Optional<String> optionalText(JsonNode node, String field) {
@@ -70,6 +81,10 @@ final class Json {
             throw missing(field);
         }
         return value.longValue();
+    }
+
+    static long number(KeyValue entry, String field) {
+        return read(entry, node -> number(node, field));
     }
 
     static Instant instant(JsonNode node, String field) {

@@ -1,17 +1,13 @@
 package io.foreshard.partitions.etcd;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
-import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.PutOption;
 import io.foreshard.core.ItemId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +54,7 @@ public final class LockClaims {
         if (answer.isSucceeded()) {
             return new Claim.Held(leaseId);
         }
-        Optional<KeyValue> stored = ShardMap.first(answer.getGetResponses().get(0));
+        Optional<KeyValue> stored = Ops.found(answer, 0);
         Optional<String> holder = stored.map(LockClaims::holder);
         if (holder.isPresent() && !holder.get().equals(executor)) {
             return new Claim.HeldBy(holder.get());
@@ -78,7 +74,7 @@ public final class LockClaims {
     }
 
     Op read(ItemId item) {
-        return Op.get(Keys.bytes(keys.lock(item)), GetOption.DEFAULT);
+        return Ops.get(keys.lock(item));
     }
 
     /**
@@ -86,20 +82,15 @@ public final class LockClaims {
      *
      * @param read answer to {@link #read}
      */
-    Optional<Cmp> isStillFree(ItemId item, GetResponse read) {
-        Optional<KeyValue> stored = ShardMap.first(read);
-        return stored.map(LockClaims::holderOrUnknown)
-                        .filter(holder -> !holder.equals(executor))
-                        .isPresent()
-                ? Optional.empty()
-                : Optional.of(ShardMap.unchanged(
-                        keys.lock(item), stored.map(KeyValue::getModRevision).orElse(0L)));
+    Optional<Cmp> isStillFree(ItemId item, Optional<KeyValue> read) {
+        boolean free = read.isEmpty() || holderOrUnknown(read.get()).equals(executor);
+        long revision = read.map(KeyValue::getModRevision).orElse(0L);
+        return free ? Optional.of(Ops.unchanged(keys.lock(item), revision)) : Optional.empty();
     }
 
     /** Takes the lock, where it {@link #isStillFree}. @throws ControlPlaneException LEASE_LOST if this process holds no lease */
     Op take(ItemId item) {
-        PutOption underLease = PutOption.builder().withLeaseId(lease.require()).build();
-        return Op.put(Keys.bytes(keys.lock(item)), value(), underLease);
+        return Ops.putUnderLease(keys.lock(item), value(), lease.require());
     }
 
     /** That this process holds the lock. */
@@ -109,35 +100,33 @@ public final class LockClaims {
 
     /** Gives the lock back, where it {@link #isOwn}. */
     Op giveBack(ItemId item) {
-        return Op.delete(Keys.bytes(keys.lock(item)), DeleteOption.DEFAULT);
+        return Ops.delete(keys.lock(item));
     }
 
     private ByteSequence value() {
-        return Json.bytes(Json.object().put("executor", executor));
+        return Json.of("executor", executor);
     }
 
     /** The executor that holds the lock now. */
     public Optional<String> holder(ItemId item) {
-        return ShardMap.first(client.await(client.get(keys.lock(item), GetOption.DEFAULT)))
-                .map(LockClaims::holder);
+        return client.find(keys.lock(item)).map(LockClaims::holder);
     }
 
     /** The holder of each lock at a revision that etcd still keeps. */
     public Map<ItemId, String> holders(long revision) {
-        return client.await(PagedRange.read(client, keys.locks(), revision)).entries().stream()
+        var locks = PagedRange.of(keys.locks(), revision).readInto(client, new ArrayList<>());
+        return client.await(locks).entries().stream()
                 .collect(Collectors.toMap(
                         stored -> ItemId.parse(Keys.afterBucket(Keys.text(stored.getKey()), keys.locks())),
                         LockClaims::holderOrUnknown));
     }
 
     private TxnResponse put(String key, long leaseId, long expectedRevision) {
-        Cmp compare = new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(expectedRevision));
-        PutOption underLease = PutOption.builder().withLeaseId(leaseId).build();
         return client.await(client.transact(
                 "take the lock " + key,
-                List.of(compare),
-                List.of(Op.put(Keys.bytes(key), value(), underLease)),
-                List.of(Op.get(Keys.bytes(key), GetOption.DEFAULT))));
+                List.of(Ops.unchanged(key, expectedRevision)),
+                List.of(Ops.putUnderLease(key, value(), leaseId)),
+                List.of(Ops.get(key))));
     }
 
     /** A lock that a newer release wrote is one all the same. */
@@ -150,6 +139,6 @@ public final class LockClaims {
     }
 
     private static String holder(KeyValue stored) {
-        return Json.read(stored, (JsonNode node) -> Json.text(node, "executor"));
+        return Json.text(stored, "executor");
     }
 }

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,13 +84,8 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
             return running.result().copy();
         }
         // Elsewhere: the answer may be there before this thread continues, and taking it in waits for the lock.
-        try {
-            client.executor().execute(() -> read(customerId, load, 1));
-        } catch (RejectedExecutionException e) {
-            fail(
-                    customerId,
-                    load,
-                    client.failure(new IllegalStateException("closed", e), "the shard map of a customer"));
+        if (!client.later(Duration.ZERO, () -> read(customerId, load, 1))) {
+            fail(customerId, load, client.failure(new IllegalStateException("closed"), "the shard map of a customer"));
         }
         return load.result().copy();
     }
@@ -105,7 +100,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
 
     private void read(String customerId, Load load, int attempt) {
         EtcdClient.whenDone(
-                CustomerRange.read(client, codec, customerId),
+                CustomerEntries.read(client, codec, customerId),
                 entries -> loaded(customerId, load, entries, attempt),
                 failure -> fail(customerId, load, failure));
     }
@@ -122,13 +117,8 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         } else if (attempt < MAX_LOAD_ATTEMPTS) {
             read(customerId, load, attempt + 1);
         } else {
-            fail(
-                    customerId,
-                    load,
-                    new ControlPlaneException(
-                            ControlPlaneException.Code.OVERLOADED,
-                            "the shard map of a customer changed faster than it was read; try again",
-                            null));
+            String why = "the shard map of a customer changed faster than it was read; try again";
+            fail(customerId, load, new ControlPlaneException(ControlPlaneException.Code.OVERLOADED, why));
         }
     }
 
@@ -140,7 +130,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         }
         if (watch == null) {
             watchedFrom = read.loadedAt() + 1;
-            watch = PrefixWatch.from(client, prefix(), watchedFrom, RELIST_EVERY, this);
+            watch = PrefixWatch.from(client, client.keys().mapBucket(number), watchedFrom, RELIST_EVERY, this);
         }
         if (read.loadedAt() + 1 < watchedFrom) {
             return Optional.empty();
@@ -250,13 +240,9 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
     }
 
     private Set<String> held() {
-        Set<String> held = new HashSet<>();
-        for (String customerId : customers.asMap().keySet()) {
-            if (Keys.bucket(customerId) == number) {
-                held.add(customerId);
-            }
-        }
-        return held;
+        return customers.asMap().keySet().stream()
+                .filter(customerId -> Keys.bucket(customerId) == number)
+                .collect(Collectors.toSet());
     }
 
     private static List<ShardMapChange> differences(String customerId, CustomerEntries before, CustomerEntries now) {
@@ -286,10 +272,6 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
 
     private void seen(long revision) {
         seenRevision.accumulateAndGet(revision, Math::max);
-    }
-
-    private String prefix() {
-        return client.keys().mapBucket(number);
     }
 
     @Override

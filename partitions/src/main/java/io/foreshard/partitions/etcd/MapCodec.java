@@ -1,6 +1,5 @@
 package io.foreshard.partitions.etcd;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.ByteSequence;
@@ -11,10 +10,11 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 
 /** Keys and values of the shard map. */
 record MapCodec(Keys keys) {
@@ -26,6 +26,11 @@ record MapCodec(Keys keys) {
         entry.previous().ifPresent(previous -> node.put("previous", previous.name()));
         entry.migrationId().ifPresent(id -> node.put("migration", id));
         return Json.bytes(node);
+    }
+
+    /** An entry that no migration has written. */
+    static ByteSequence encode(Home home) {
+        return encode(new MapEntry(home, Optional.empty(), Optional.empty(), 0));
     }
 
     static MapEntry entry(KeyValue stored) {
@@ -51,23 +56,14 @@ record MapCodec(Keys keys) {
     }
 
     static DefaultRule rule(KeyValue stored) {
-        return Json.read(
-                stored,
-                node -> new DefaultRule(
-                                StreamSupport.stream(node.path("partitions").spliterator(), false)
-                                        .map(JsonNode::asText)
-                                        .map(PartitionId::new)
-                                        .toList(),
-                                stored.getModRevision() + Json.number(node, "base"))
-                        .withTableGroups(groups(node.path("tableGroups"))));
-    }
-
-    private static Map<String, PartitionId> groups(JsonNode node) {
-        Map<String, PartitionId> groups = new TreeMap<>();
-        node.properties()
-                .forEach(group -> groups.put(
-                        group.getKey(), new PartitionId(group.getValue().asText())));
-        return groups;
+        return Json.read(stored, node -> {
+            List<PartitionId> partitions = new ArrayList<>();
+            node.path("partitions").forEach(name -> partitions.add(new PartitionId(name.asText())));
+            Map<String, PartitionId> groups = new TreeMap<>();
+            node.path("tableGroups").forEachEntry((name, home) -> groups.put(name, new PartitionId(home.asText())));
+            long epoch = stored.getModRevision() + Json.number(node, "base");
+            return new DefaultRule(partitions, epoch).withTableGroups(groups);
+        });
     }
 
     ShardMapChange change(WatchEvent event) {
@@ -89,7 +85,7 @@ record MapCodec(Keys keys) {
             case "c/" -> new ShardMapChange.OfCustomer(scoped.substring(2), entry, revision);
             default ->
                 throw new ControlPlaneException(
-                        ControlPlaneException.Code.BROKEN, "etcd key " + key + " is no key of the shard map", null);
+                        ControlPlaneException.Code.BROKEN, "etcd key " + key + " is no key of the shard map");
         };
     }
 }

@@ -1,7 +1,6 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.op.Cmp;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.PartitionStore;
@@ -77,15 +76,9 @@ public final class MapRestoration {
         if (known.filter(entry -> entry.home().epoch() >= home.epoch()).isPresent()) {
             return false;
         }
-        MapEntry entry = new MapEntry(home, Optional.empty(), Optional.empty(), 0);
-        return client.await(client.transact(
-                        "restore the home of " + item,
-                        List.of(ShardMap.unchanged(
-                                client.keys().mapItem(item),
-                                known.map(MapEntry::modRevision).orElse(0L))),
-                        List.of(Op.put(
-                                Keys.bytes(client.keys().mapItem(item)), MapCodec.encode(entry), PutOption.DEFAULT)),
-                        List.of()))
+        String key = client.keys().mapItem(item);
+        Cmp unchanged = Ops.unchanged(key, known.map(MapEntry::modRevision).orElse(0L));
+        return client.change("restore the home of " + item, List.of(unchanged), Ops.put(key, MapCodec.encode(home)))
                 .isSucceeded();
     }
 

@@ -1,7 +1,6 @@
 package io.foreshard.partitions.etcd;
 
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.PutOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +14,6 @@ import org.slf4j.LoggerFactory;
 public final class Membership implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
-    private static final Duration RELIST_EVERY = Duration.ofMinutes(1);
 
     private final EtcdClient client;
     private final WatchedKeys<Member> watched;
@@ -37,7 +35,6 @@ public final class Membership implements AutoCloseable {
         this.watched = new WatchedKeys<>(
                 client,
                 client.keys().members(),
-                RELIST_EVERY,
                 stored -> Json.read(
                         stored,
                         node -> new Member(
@@ -61,13 +58,13 @@ public final class Membership implements AutoCloseable {
     }
 
     private void write(long leaseId, Member self) {
-        Op put = Op.put(
-                Keys.bytes(client.keys().members() + self.id()),
+        Op put = Ops.putUnderLease(
+                client.keys().members() + self.id(),
                 Json.bytes(Json.object()
                         .put("id", self.id())
                         .put("address", self.address())
                         .put("since", self.since())),
-                PutOption.builder().withLeaseId(leaseId).build());
+                leaseId);
         EtcdClient.whenDone(
                 client.transact("join the executors as " + self.id(), List.of(), List.of(put), List.of()),
                 answer -> LOG.info("executor {} has joined", self.id()),

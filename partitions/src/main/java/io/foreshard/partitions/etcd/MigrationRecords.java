@@ -2,15 +2,12 @@ package io.foreshard.partitions.etcd;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.PutOption;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
@@ -72,19 +69,18 @@ public final class MigrationRecords {
             if (obstacle.isPresent()) {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
-            Cmp free = claims.isStillFree(item, before.getGetResponses().get(5)).orElseThrow(() -> notNow(item));
+            Cmp free = claims.isStillFree(item, Ops.found(before, 5)).orElseThrow(() -> notNow(item));
             return create(record, before, free, claims.take(item));
         });
     }
 
     private CompletableFuture<Creation> create(MigrationRecord record, TxnResponse before, Cmp free, Op lock) {
         ItemId item = record.item();
-        ShardMap.Seen seen = seen(before);
-        EpochBase base = EpochBase.of(
-                keys.epochFloor(), ShardMap.first(before.getGetResponses().get(4)));
-        List<Cmp> compares = isNew(item, seen, base);
-        compares.add(free);
-        List<Op> changes = List.of(lock, put(item, MigrationCodec.encodeNew(record, base.value())));
+        ShardMap.Seen seen = map.seen(before);
+        EpochBase base = EpochBase.of(keys.epochFloor(), Ops.found(before, 4));
+        List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
+        compares.addAll(List.of(Ops.unchanged(keys.record(item), 0), base.unchanged(), free));
+        List<Op> changes = List.of(lock, Ops.put(keys.record(item), MigrationCodec.encodeNew(record, base.value())));
         return client.transact("begin migration " + record.migrationId(), compares, changes, lookups(item))
                 .thenApply(answer -> {
                     if (!answer.isSucceeded()) {
@@ -102,22 +98,13 @@ public final class MigrationRecords {
         if (existing.isPresent()) {
             return Optional.of(new Creation.InProgress(existing.get()));
         }
-        Home home = seen(found).located(record.item()).home();
+        Home home = map.seen(found).located(record.item()).home();
         return home.equals(record.sourceHome()) ? Optional.empty() : Optional.of(new Creation.MapMoved(home));
     }
 
     private static ControlPlaneException notNow(ItemId item) {
         return new ControlPlaneException(
-                ControlPlaneException.Code.OVERLOADED,
-                "another executor holds the lock of " + item + "; try again",
-                null);
-    }
-
-    private List<Cmp> isNew(ItemId item, ShardMap.Seen seen, EpochBase base) {
-        List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
-        compares.add(ShardMap.unchanged(keys.record(item), 0));
-        compares.add(base.unchanged());
-        return compares;
+                ControlPlaneException.Code.OVERLOADED, "another executor holds the lock of " + item + "; try again");
     }
 
     /**
@@ -129,9 +116,9 @@ public final class MigrationRecords {
     public CompletableFuture<Update> replace(MigrationRecord next, long epoch, long revision) {
         String key = keys.record(next.item());
         String what = "update the record of migration " + next.migrationId();
-        List<Cmp> compares = List.of(ShardMap.unchanged(key, revision));
-        List<Op> changes = List.of(put(next.item(), MigrationCodec.encode(next, epoch)));
-        List<Op> otherwise = List.of(Op.get(Keys.bytes(key), GetOption.DEFAULT));
+        List<Cmp> compares = List.of(Ops.unchanged(key, revision));
+        List<Op> changes = List.of(Ops.put(key, MigrationCodec.encode(next, epoch)));
+        List<Op> otherwise = List.of(Ops.get(key));
         return client.transact(what, compares, changes, otherwise)
                 .thenApply(answer -> answer.isSucceeded()
                         ? new Update.Updated(written(next, epoch, answer))
@@ -169,7 +156,7 @@ public final class MigrationRecords {
     private CompletableFuture<Commit> commit(
             MigrationRecord committed, long revision, Home newHome, TxnResponse before) {
         ItemId item = committed.item();
-        ShardMap.Seen seen = seen(before);
+        ShardMap.Seen seen = map.seen(before);
         Home current = seen.located(item).home();
         Optional<StoredRecord> record = decode(before.getGetResponses().get(3));
         if (!current.equals(committed.sourceHome()) || !isAt(record, revision)) {
@@ -179,7 +166,7 @@ public final class MigrationRecords {
             if (answer.isSucceeded()) {
                 return done(committed, newHome, answer);
             }
-            Home moved = seen(answer).located(item).home();
+            Home moved = map.seen(answer).located(item).home();
             return lost(decode(answer.getGetResponses().get(3)), revision, moved);
         });
     }
@@ -188,27 +175,21 @@ public final class MigrationRecords {
             MigrationRecord committed, long revision, Home newHome, ShardMap.Seen seen) {
         ItemId item = committed.item();
         List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
-        compares.add(ShardMap.unchanged(keys.record(item), revision));
+        compares.add(Ops.unchanged(keys.record(item), revision));
+        MapEntry entry = new MapEntry(
+                newHome, Optional.of(committed.sourceHome().partition()), Optional.of(committed.migrationId()), 0);
         return client.transact(
                 "commit migration " + committed.migrationId(),
                 compares,
                 List.of(
-                        Op.put(
-                                Keys.bytes(keys.mapItem(item)),
-                                MapCodec.encode(entry(committed, newHome)),
-                                PutOption.DEFAULT),
-                        put(item, MigrationCodec.encode(committed, newHome.epoch()))),
+                        Ops.put(keys.mapItem(item), MapCodec.encode(entry)),
+                        Ops.put(keys.record(item), MigrationCodec.encode(committed, newHome.epoch()))),
                 lookups(item));
     }
 
     private Commit done(MigrationRecord committed, Home newHome, TxnResponse answer) {
         begunFrom.invalidate(committed.item());
         return new Commit.Committed(written(committed, newHome.epoch(), answer), newHome);
-    }
-
-    private static MapEntry entry(MigrationRecord committed, Home newHome) {
-        return new MapEntry(
-                newHome, Optional.of(committed.sourceHome().partition()), Optional.of(committed.migrationId()), 0);
     }
 
     private static void requireCommit(MigrationRecord committed, Home newHome) {
@@ -235,12 +216,13 @@ public final class MigrationRecords {
      * @param revision mod-revision that the record must still have
      */
     public CompletableFuture<Removal> remove(ItemId item, long revision) {
-        return remove(item, revision, List.of(), List.of(deletion(item)));
+        return remove(item, revision, List.of(), List.of(Ops.delete(keys.record(item))));
     }
 
     /** As {@link #remove(ItemId, long)}, together with this process's lock on the item if it holds that. */
     public CompletableFuture<Removal> end(ItemId item, long revision, LockClaims claims) {
-        return remove(item, revision, List.of(claims.isOwn(item)), List.of(deletion(item), claims.giveBack(item)))
+        List<Op> deletions = List.of(Ops.delete(keys.record(item)), claims.giveBack(item));
+        return remove(item, revision, List.of(claims.isOwn(item)), deletions)
                 .thenCompose(
                         removal -> removal instanceof Removal.Conflict conflict && isAt(conflict.current(), revision)
                                 ? remove(item, revision)
@@ -249,16 +231,12 @@ public final class MigrationRecords {
 
     private CompletableFuture<Removal> remove(ItemId item, long revision, List<Cmp> further, List<Op> deletions) {
         List<Cmp> compares = new ArrayList<>(further);
-        compares.add(ShardMap.unchanged(keys.record(item), revision));
-        List<Op> otherwise = List.of(Op.get(Keys.bytes(keys.record(item)), GetOption.DEFAULT));
+        compares.add(Ops.unchanged(keys.record(item), revision));
+        List<Op> otherwise = List.of(Ops.get(keys.record(item)));
         return client.transact("remove the record of " + item, compares, deletions, otherwise)
                 .thenApply(answer -> answer.isSucceeded()
                         ? new Removal.Removed()
                         : new Removal.Conflict(decode(answer.getGetResponses().get(0))));
-    }
-
-    private Op deletion(ItemId item) {
-        return Op.delete(Keys.bytes(keys.record(item)), DeleteOption.DEFAULT);
     }
 
     /**
@@ -306,22 +284,13 @@ public final class MigrationRecords {
 
     private List<Op> lookups(ItemId item) {
         List<Op> reads = new ArrayList<>(ShardMap.lookups(keys, item));
-        reads.add(Op.get(Keys.bytes(keys.record(item)), GetOption.DEFAULT));
-        reads.add(Op.get(Keys.bytes(keys.epochFloor()), GetOption.DEFAULT));
+        reads.add(Ops.get(keys.record(item)));
+        reads.add(Ops.get(keys.epochFloor()));
         return List.copyOf(reads);
     }
 
-    private ShardMap.Seen seen(TxnResponse answer) {
-        return map.seen(answer.getGetResponses(), answer.getHeader().getRevision());
-    }
-
-    private Op put(ItemId item, ByteSequence value) {
-        return Op.put(Keys.bytes(keys.record(item)), value, PutOption.DEFAULT);
-    }
-
     private static Optional<StoredRecord> decode(GetResponse answer) {
-        Optional<KeyValue> stored = ShardMap.first(answer);
-        return stored.map(MigrationCodec::decode);
+        return Ops.first(answer).map(MigrationCodec::decode);
     }
 
     private static StoredRecord written(MigrationRecord record, long epoch, TxnResponse answer) {

@@ -11,56 +11,43 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** All keys under a prefix at one revision, read in pages, so that no answer grows without bound. */
-final class PagedRange {
+/**
+ * Keys at one revision, read in pages, so that no answer grows without bound.
+ *
+ * @param revision to be read, 0 for the present one
+ */
+record PagedRange(ByteSequence from, ByteSequence end, long revision) {
 
     static final int PAGE = 1_000;
-
-    private PagedRange() {}
 
     /** @param revision the one revision at which all of it was read */
     record Content(List<KeyValue> entries, long revision) {}
 
+    static PagedRange of(String prefix, long revision) {
+        return new PagedRange(Keys.bytes(prefix), OptionsUtil.prefixEndOf(Keys.bytes(prefix)), revision);
+    }
+
     static CompletableFuture<Content> read(EtcdClient client, String prefix) {
-        return read(client, prefix, 0);
+        return of(prefix, 0).readInto(client, new ArrayList<>());
     }
 
-    /** @param revision to be read, 0 for the present one */
-    static CompletableFuture<Content> read(EtcdClient client, String prefix, long revision) {
-        ByteSequence end = OptionsUtil.prefixEndOf(Keys.bytes(prefix));
-        return next(client, Keys.bytes(prefix), end, new ArrayList<>(), revision);
+    CompletableFuture<Content> readInto(EtcdClient client, List<KeyValue> entries) {
+        return client.get(from, onePage()).thenCompose(page -> readOn(client, page, entries));
     }
 
-    /** The first page as a part of a transaction; {@link #goOn} reads the rest. */
-    static Op first(String prefix) {
-        return Op.get(Keys.bytes(prefix), page(OptionsUtil.prefixEndOf(Keys.bytes(prefix)), 0));
+    /** The first page as a part of a transaction; {@link #readOn} reads the rest. */
+    Op firstPage() {
+        return Op.get(from, onePage());
     }
 
-    /** @param revision of the first page */
-    static CompletableFuture<Content> goOn(EtcdClient client, String prefix, GetResponse first, long revision) {
-        return add(client, first, OptionsUtil.prefixEndOf(Keys.bytes(prefix)), new ArrayList<>(), revision);
-    }
-
-    private static CompletableFuture<Content> next(
-            EtcdClient client, ByteSequence from, ByteSequence end, List<KeyValue> entries, long revision) {
-        return client.get(from, page(end, revision))
-                .thenCompose(page -> add(
-                        client,
-                        page,
-                        end,
-                        entries,
-                        revision == 0 ? page.getHeader().getRevision() : revision));
-    }
-
-    private static CompletableFuture<Content> add(
-            EtcdClient client, GetResponse page, ByteSequence end, List<KeyValue> entries, long revision) {
+    CompletableFuture<Content> readOn(EtcdClient client, GetResponse page, List<KeyValue> entries) {
         entries.addAll(page.getKvs());
         return page.isMore()
-                ? next(client, after(page), end, entries, revision)
-                : CompletableFuture.completedFuture(new Content(List.copyOf(entries), revision));
+                ? after(page).readInto(client, entries)
+                : CompletableFuture.completedFuture(new Content(List.copyOf(entries), revisionOf(page)));
     }
 
-    private static GetOption page(ByteSequence end, long revision) {
+    GetOption onePage() {
         return GetOption.builder()
                 .withRange(end)
                 .withLimit(PAGE)
@@ -68,9 +55,13 @@ final class PagedRange {
                 .build();
     }
 
-    /** The smallest key above the last one of the page. */
-    static ByteSequence after(GetResponse page) {
+    long revisionOf(GetResponse page) {
+        return revision == 0 ? page.getHeader().getRevision() : revision;
+    }
+
+    /** The rest at the same revision, from the smallest key above the last one of the page. */
+    PagedRange after(GetResponse page) {
         byte[] last = page.getKvs().get(page.getKvs().size() - 1).getKey().getBytes();
-        return ByteSequence.from(Arrays.copyOf(last, last.length + 1));
+        return new PagedRange(ByteSequence.from(Arrays.copyOf(last, last.length + 1)), end, revisionOf(page));
     }
 }

@@ -1,8 +1,5 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.DeleteOption;
-import io.etcd.jetcd.options.PutOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,16 +19,14 @@ public final class PolicyRegister {
     }
 
     public Set<String> names() {
-        return client.await(PagedRange.read(client, prefix)).entries().stream()
+        return client.list(prefix).stream()
                 .map(entry -> Keys.text(entry.getKey()).substring(prefix.length()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     /** After Kafka has the policy, so that no process waits for one that was never published. */
     public void add(String name) {
-        change(
-                "register policy " + name,
-                Op.put(Keys.bytes(prefix + name), Json.bytes(Json.object()), PutOption.DEFAULT));
+        client.change("register policy " + name, List.of(), Ops.put(prefix + name, Json.bytes(Json.object())));
     }
 
     /** For policies that were published by other means than the command. */
@@ -41,10 +36,6 @@ public final class PolicyRegister {
     }
 
     public void remove(String name) {
-        change("unregister policy " + name, Op.delete(Keys.bytes(prefix + name), DeleteOption.DEFAULT));
-    }
-
-    private void change(String what, Op change) {
-        var unused = client.await(client.transact(what, List.of(), List.of(change), List.of()));
+        client.change("unregister policy " + name, List.of(), Ops.delete(prefix + name));
     }
 }

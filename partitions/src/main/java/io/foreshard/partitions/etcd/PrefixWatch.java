@@ -7,9 +7,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +24,6 @@ final class PrefixWatch implements AutoCloseable {
     private final String prefix;
     private final Duration relistEvery;
     private final Follower follower;
-    private final boolean listAgain;
 
     private Watch.@Nullable Watcher watcher;
     private long generation;
@@ -46,17 +43,17 @@ final class PrefixWatch implements AutoCloseable {
         void onDoubt(ControlPlaneException why);
     }
 
-    private PrefixWatch(EtcdClient client, String prefix, Duration relistEvery, Follower follower, boolean listAgain) {
+    /** @param relistEvery zero for a watch that never lists */
+    private PrefixWatch(EtcdClient client, String prefix, Duration relistEvery, Follower follower) {
         this.client = client;
         this.prefix = prefix;
         this.relistEvery = relistEvery;
         this.follower = follower;
-        this.listAgain = listAgain;
     }
 
     /** Lists, then watches. */
     static PrefixWatch listing(EtcdClient client, String prefix, Duration relistEvery, Follower follower) {
-        PrefixWatch watch = new PrefixWatch(client, prefix, relistEvery, follower, true);
+        PrefixWatch watch = new PrefixWatch(client, prefix, relistEvery, follower);
         synchronized (watch) {
             watch.list(++watch.generation);
         }
@@ -65,20 +62,16 @@ final class PrefixWatch implements AutoCloseable {
 
     /** Watches from this revision on, inclusive; lists only on doubt and from time to time. */
     static PrefixWatch from(EtcdClient client, String prefix, long revision, Duration relistEvery, Follower follower) {
-        PrefixWatch watch = new PrefixWatch(client, prefix, relistEvery, follower, true);
-        watch.startFrom(revision);
+        PrefixWatch watch = new PrefixWatch(client, prefix, relistEvery, follower);
+        synchronized (watch) {
+            watch.watch(++watch.generation, revision);
+        }
         return watch;
     }
 
     /** Watches from this revision on, inclusive; the first doubt ends it. */
     static PrefixWatch untilDoubt(EtcdClient client, String prefix, long revision, Follower follower) {
-        PrefixWatch watch = new PrefixWatch(client, prefix, Duration.ZERO, follower, false);
-        watch.startFrom(revision);
-        return watch;
-    }
-
-    private synchronized void startFrom(long revision) {
-        watch(++generation, revision);
+        return from(client, prefix, revision, Duration.ZERO, follower);
     }
 
     private void list(long expected) {
@@ -122,9 +115,7 @@ final class PrefixWatch implements AutoCloseable {
 
     private void requireCreated(long expected, Events events) {
         if (!events.created) {
-            doubt(
-                    expected,
-                    new ControlPlaneException(Code.TIMEOUT, "watch of " + prefix + ": no answer from etcd", null));
+            doubt(expected, new ControlPlaneException(Code.TIMEOUT, "watch of " + prefix + ": no answer from etcd"));
         }
     }
 
@@ -152,7 +143,7 @@ final class PrefixWatch implements AutoCloseable {
         long next = ++generation;
         stopWatcher();
         follower.onDoubt(client.failure(cause, "watch of " + prefix));
-        if (!listAgain) {
+        if (relistEvery.isZero()) {
             closed = true;
             return;
         }
@@ -176,9 +167,7 @@ final class PrefixWatch implements AutoCloseable {
     }
 
     private void later(Duration delay, Runnable task) {
-        try {
-            var unused = client.executor().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        if (!client.later(delay, task)) {
             // The client is closed, and this with it.
             closed = true;
         }
@@ -218,9 +207,7 @@ final class PrefixWatch implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            later(
-                    Duration.ZERO,
-                    () -> doubt(expected, new ControlPlaneException(Code.UNREACHABLE, "the watch ended", null)));
+            later(Duration.ZERO, () -> doubt(expected, new ControlPlaneException(Code.UNREACHABLE, "the watch ended")));
         }
     }
 }

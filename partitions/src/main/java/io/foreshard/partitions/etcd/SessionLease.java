@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +24,6 @@ public final class SessionLease implements AutoCloseable {
     private final EtcdClient client;
     private final Duration ttl;
     private final long marginNanos;
-    private final LongSupplier ticker;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private @Nullable Held held;
@@ -51,10 +48,6 @@ public final class SessionLease implements AutoCloseable {
      * @param margin how much earlier than etcd this process ends its belief, for clocks that run apart
      */
     public SessionLease(EtcdClient client, Duration ttl, Duration margin) {
-        this(client, ttl, margin, System::nanoTime);
-    }
-
-    SessionLease(EtcdClient client, Duration ttl, Duration margin, LongSupplier ticker) {
         if (ttl.compareTo(MIN_TTL) < 0 || margin.compareTo(ttl.dividedBy(2)) > 0) {
             throw new IllegalArgumentException("lease of " + ttl + " with a margin of " + margin
                     + ": expected at least " + MIN_TTL + " and a margin of at most half of it");
@@ -62,7 +55,6 @@ public final class SessionLease implements AutoCloseable {
         this.client = client;
         this.ttl = ttl;
         this.marginNanos = margin.toNanos();
-        this.ticker = ticker;
     }
 
     /**
@@ -71,7 +63,7 @@ public final class SessionLease implements AutoCloseable {
      * @throws ControlPlaneException if the first grant fails
      */
     public SessionLease start() {
-        long sentAt = ticker.getAsLong();
+        long sentAt = System.nanoTime();
         LeaseGrantResponse granted = client.await(client.grantLease(ttl.toSeconds()));
         granted(granted, sentAt);
         later(period(), this::beat);
@@ -96,7 +88,7 @@ public final class SessionLease implements AutoCloseable {
     /** The lease if it is believed in at this moment. */
     public synchronized OptionalLong id() {
         Held now = held;
-        return now != null && ticker.getAsLong() - now.validUntilNanos() < 0
+        return now != null && System.nanoTime() - now.validUntilNanos() < 0
                 ? OptionalLong.of(now.id())
                 : OptionalLong.empty();
     }
@@ -108,15 +100,14 @@ public final class SessionLease implements AutoCloseable {
     /** How long the lease is believed in if no further keep-alive is answered; zero if it is lost. */
     public synchronized Duration remaining() {
         Held now = held;
-        return now == null ? Duration.ZERO : Duration.ofNanos(Math.max(0, now.validUntilNanos() - ticker.getAsLong()));
+        return now == null ? Duration.ZERO : Duration.ofNanos(Math.max(0, now.validUntilNanos() - System.nanoTime()));
     }
 
     /** The lease, or the failure that there is none. */
     long require() {
         return id().orElseThrow(() -> new ControlPlaneException(
                 ControlPlaneException.Code.LEASE_LOST,
-                "this process holds no lease: etcd did not answer its keep-alives for " + ttl,
-                null));
+                "this process holds no lease: etcd did not answer its keep-alives for " + ttl));
     }
 
     private void beat() {
@@ -127,7 +118,7 @@ public final class SessionLease implements AutoCloseable {
             }
             now = held;
         }
-        long sentAt = ticker.getAsLong();
+        long sentAt = System.nanoTime();
         if (now == null) {
             EtcdClient.whenDone(client.grantLease(ttl.toSeconds()), answer -> granted(answer, sentAt), this::failed);
         } else {
@@ -189,7 +180,7 @@ public final class SessionLease implements AutoCloseable {
     }
 
     private void failed(ControlPlaneException failure) {
-        long now = ticker.getAsLong();
+        long now = System.nanoTime();
         synchronized (this) {
             if (closed || (lastFailureLogNanos != 0 && now - lastFailureLogNanos < ttl.toNanos())) {
                 return;
@@ -244,9 +235,7 @@ public final class SessionLease implements AutoCloseable {
     }
 
     private void later(Duration delay, Runnable task) {
-        try {
-            var unused = client.executor().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
+        if (!client.later(delay, task)) {
             // The client is closed: the lease ends with it.
             synchronized (this) {
                 closed = true;

@@ -2,13 +2,10 @@ package io.foreshard.partitions.etcd;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
-import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.PutOption;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -19,11 +16,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** The shard map as it is now: linearizable reads, and the changes of the default rule. Thread-safe; calls block. */
 public final class ShardMap {
-
-    private static final GetOption ONE = GetOption.DEFAULT;
 
     /** On their way at the same time. */
     private static final int MAX_WRITES = 200;
@@ -38,17 +34,18 @@ public final class ShardMap {
 
     /** The item's owner now. */
     public Located locate(ItemId item) {
-        return seen(item).located(item);
+        return seen(client.await(client.readAll("the shard map", lookups(keys, item))))
+                .located(item);
     }
 
     /** The default rule, or empty before {@link #initializeRule}. */
     public Optional<DefaultRule> rule() {
-        return first(client.await(client.get(keys.rule(), ONE))).map(MapCodec::rule);
+        return client.find(keys.rule()).map(MapCodec::rule);
     }
 
     /** Creates the default rule unless there is one; answers the one in force. */
     public DefaultRule initializeRule(Collection<PartitionId> partitions) {
-        return changeRule(0, new DefaultRule(partitions, 1)).orElseGet(this::requireRule);
+        return changeRule(0, new DefaultRule(partitions, 1)).or(this::rule).orElseThrow(this::noRule);
     }
 
     /**
@@ -57,7 +54,7 @@ public final class ShardMap {
      * @return the new rule, with its epoch; empty if somebody else changed it
      */
     public Optional<DefaultRule> changeRule(DefaultRule next) {
-        KeyValue stored = first(client.await(client.get(keys.rule(), ONE))).orElseThrow(this::noRule);
+        KeyValue stored = client.find(keys.rule()).orElseThrow(this::noRule);
         return MapCodec.rule(stored).epoch() == next.epoch()
                 ? changeRule(stored.getModRevision(), next)
                 : Optional.empty();
@@ -65,14 +62,13 @@ public final class ShardMap {
 
     /** The customer's own entry. */
     public Optional<MapEntry> customer(String customerId) {
-        return first(client.await(client.get(keys.mapCustomer(customerId), ONE)))
-                .map(MapCodec::entry);
+        return client.find(keys.mapCustomer(customerId)).map(MapCodec::entry);
     }
 
     /** The item's own entry. Does not block. */
     public CompletableFuture<Optional<MapEntry>> entry(ItemId item) {
-        return client.get(keys.mapItem(item), ONE)
-                .thenApply(answer -> first(answer).map(MapCodec::entry));
+        return client.get(keys.mapItem(item), GetOption.DEFAULT)
+                .thenApply(answer -> Ops.first(answer).map(MapCodec::entry));
     }
 
     /** An epoch that is not below any that was given so far, and not above any that is given later. */
@@ -82,14 +78,14 @@ public final class ShardMap {
 
     /** Adds entries for those items that have none. */
     public void add(Collection<ItemId> items, Home home) {
-        ByteSequence entry = MapCodec.encode(new MapEntry(home, Optional.empty(), Optional.empty(), 0));
+        ByteSequence entry = MapCodec.encode(home);
         List<CompletableFuture<TxnResponse>> writes = new ArrayList<>();
         for (ItemId item : items) {
             String key = keys.mapItem(item);
             writes.add(client.transact(
                     "add " + item + " to the shard map",
-                    List.of(unchanged(key, 0)),
-                    List.of(Op.put(Keys.bytes(key), entry, PutOption.DEFAULT)),
+                    List.of(Ops.unchanged(key, 0)),
+                    List.of(Ops.put(key, entry)),
                     List.of()));
             if (writes.size() == MAX_WRITES) {
                 writes.forEach(client::await);
@@ -102,65 +98,41 @@ public final class ShardMap {
     /** All item entries of a customer, ordered by item; read in pages at one revision. */
     public List<ShardMapChange.OfItem> items(String customerId) {
         MapCodec codec = new MapCodec(keys);
-        List<ShardMapChange.OfItem> items = new ArrayList<>();
-        for (KeyValue stored :
-                client.await(PagedRange.read(client, keys.itemsOf(customerId))).entries()) {
-            items.add((ShardMapChange.OfItem) codec.change(stored, false));
-        }
-        return items;
+        return client.list(keys.itemsOf(customerId)).stream()
+                .map(stored -> (ShardMapChange.OfItem) codec.change(stored, false))
+                .collect(Collectors.toList());
     }
 
     private Optional<DefaultRule> changeRule(long expectedRevision, DefaultRule next) {
         EpochBase base = EpochBase.read(client);
-        TxnResponse answer = client.await(client.transact(
+        TxnResponse answer = client.change(
                 "change the default rule",
-                List.of(unchanged(keys.rule(), expectedRevision), base.unchanged()),
-                List.of(Op.put(Keys.bytes(keys.rule()), MapCodec.encodeRule(next, base.value()), PutOption.DEFAULT)),
-                List.of()));
+                List.of(Ops.unchanged(keys.rule(), expectedRevision), base.unchanged()),
+                Ops.put(keys.rule(), MapCodec.encodeRule(next, base.value())));
         return answer.isSucceeded()
                 ? Optional.of(new DefaultRule(
                         next.partitions(), answer.getHeader().getRevision() + base.value(), next.tableGroups()))
                 : Optional.empty();
     }
 
-    private DefaultRule requireRule() {
-        return rule().orElseThrow(this::noRule);
-    }
-
-    private ControlPlaneException noRule() {
+    ControlPlaneException noRule() {
         return new ControlPlaneException(
-                Code.BROKEN, "etcd holds no default rule at " + keys.rule() + "; run foreshard init", null);
+                Code.BROKEN, "etcd holds no default rule at " + keys.rule() + "; run foreshard init");
     }
 
-    /** The three entries that decide about an item, at one revision. */
-    Seen seen(ItemId item) {
-        TxnResponse answer = client.await(client.readAll("the shard map", lookups(keys, item)));
-        return seen(answer.getGetResponses(), answer.getHeader().getRevision());
-    }
-
-    Seen seen(List<GetResponse> answers, long revision) {
+    /** The three entries that decide about an item, from an answer that begins with its {@link #lookups}. */
+    Seen seen(TxnResponse answer) {
+        KeyValue rule = Ops.found(answer, 2).orElseThrow(this::noRule);
         return new Seen(
-                first(answers.get(0)).map(MapCodec::entry),
-                first(answers.get(1)).map(MapCodec::entry),
-                first(answers.get(2)).map(MapCodec::rule).orElseThrow(this::noRule),
-                first(answers.get(2)).orElseThrow(this::noRule).getModRevision(),
-                revision);
+                Ops.found(answer, 0).map(MapCodec::entry),
+                Ops.found(answer, 1).map(MapCodec::entry),
+                MapCodec.rule(rule),
+                rule.getModRevision(),
+                answer.getHeader().getRevision());
     }
 
     static List<Op> lookups(Keys keys, ItemId item) {
-        return List.of(
-                Op.get(Keys.bytes(keys.mapItem(item)), ONE),
-                Op.get(Keys.bytes(keys.mapCustomer(item.customerId())), ONE),
-                Op.get(Keys.bytes(keys.rule()), ONE));
-    }
-
-    static Optional<KeyValue> first(GetResponse answer) {
-        return answer.getKvs().stream().findFirst();
-    }
-
-    /** An absent key has the mod-revision 0. */
-    static Cmp unchanged(String key, long modRevision) {
-        return new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(modRevision));
+        return List.of(Ops.get(keys.mapItem(item)), Ops.get(keys.mapCustomer(item.customerId())), Ops.get(keys.rule()));
     }
 
     /** What was seen of an item's three steps, and the compares that hold a transaction to it. */
@@ -185,15 +157,15 @@ public final class ShardMap {
 
         List<Cmp> unchanged(Keys keys, ItemId id) {
             List<Cmp> compares = new ArrayList<>();
-            compares.add(ShardMap.unchanged(
+            compares.add(Ops.unchanged(
                     keys.mapItem(id), item.map(MapEntry::modRevision).orElse(0L)));
             if (item.isEmpty()) {
-                compares.add(ShardMap.unchanged(
+                compares.add(Ops.unchanged(
                         keys.mapCustomer(id.customerId()),
                         customer.map(MapEntry::modRevision).orElse(0L)));
             }
             if (item.isEmpty() && (customer.isEmpty() || rule.isOfTables(id))) {
-                compares.add(ShardMap.unchanged(keys.rule(), ruleRevision));
+                compares.add(Ops.unchanged(keys.rule(), ruleRevision));
             }
             return compares;
         }

@@ -1,12 +1,8 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.options.OptionsUtil;
-import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import java.time.Duration;
@@ -38,7 +34,9 @@ public final class ShardMapFeed implements AutoCloseable {
     private final BlockingQueue<Batch> queue = new ArrayBlockingQueue<>(QUEUED_BATCHES);
 
     private long deliveredTo;
-    private @Nullable Listing listing;
+    /** What is left of a listing, at its one revision. */
+    private @Nullable PagedRange listing;
+
     private @Nullable PrefixWatch watch;
     private volatile @Nullable ControlPlaneException ended;
 
@@ -46,9 +44,6 @@ public final class ShardMapFeed implements AutoCloseable {
      * @param completeTo revision up to which everything is delivered with this batch; unchanged until a listing is through
      */
     public record Batch(List<ShardMapChange> changes, long completeTo) {}
-
-    /** Where a listing continues, at its one revision. */
-    private record Listing(ByteSequence from, long revision) {}
 
     /** @param publishedTo revision up to which everything was delivered before, 0 for all that there is */
     public ShardMapFeed(EtcdClient client, long publishedTo) {
@@ -58,26 +53,20 @@ public final class ShardMapFeed implements AutoCloseable {
         this.deliveredTo = publishedTo;
         // A revision that is still to come means another etcd, or one restored from a backup.
         if (publishedTo == 0 || publishedTo > client.revision()) {
-            listing = fromStart();
+            listing = PagedRange.of(keys.map(), 0);
         }
     }
 
     /** The revision that {@link #published(EtcdClient, Election, long)} stored last, 0 if none. */
     public static long published(EtcdClient client) {
-        Optional<KeyValue> stored =
-                ShardMap.first(client.await(client.get(client.keys().published(PUBLISHER), GetOption.DEFAULT)));
-        return stored.map(entry -> Json.read(entry, node -> Json.number(node, "revision")))
-                .orElse(0L);
+        Optional<KeyValue> stored = client.find(client.keys().published(PUBLISHER));
+        return stored.map(entry -> Json.number(entry, "revision")).orElse(0L);
     }
 
     /** Stores how far the map is published, if this process still leads; answers whether it does. */
     public static boolean published(EtcdClient client, Election election, long revision) {
-        Op put = Op.put(
-                Keys.bytes(client.keys().published(PUBLISHER)),
-                Json.bytes(Json.object().put("revision", revision)),
-                PutOption.DEFAULT);
-        return client.await(client.transact(
-                        "store the published revision", List.of(election.holds()), List.of(put), List.of()))
+        Op put = Ops.put(client.keys().published(PUBLISHER), Json.of("revision", revision));
+        return client.change("store the published revision", List.of(election.holds()), put)
                 .isSucceeded();
     }
 
@@ -134,34 +123,24 @@ public final class ShardMapFeed implements AutoCloseable {
 
     private void restart(ControlPlaneException why) {
         LOG.info("the feed of the shard map continues after revision {}: {}", deliveredTo, why.getMessage());
-        closeWatch();
+        close();
         if (why.code() == Code.COMPACTED || client.revision() < deliveredTo) {
-            listing = fromStart();
+            listing = PagedRange.of(keys.map(), 0);
         }
     }
 
-    private Listing fromStart() {
-        return new Listing(Keys.bytes(keys.map()), 0);
-    }
-
-    private Batch nextPage(Listing at) {
-        GetOption option = GetOption.builder()
-                .withRange(OptionsUtil.prefixEndOf(Keys.bytes(keys.map())))
-                .withLimit(PagedRange.PAGE)
-                .withRevision(at.revision())
-                .build();
+    private Batch nextPage(PagedRange at) {
         GetResponse page;
         try {
-            page = client.await(client.get(at.from(), option));
+            page = client.await(client.get(at.from(), at.onePage()));
         } catch (ControlPlaneException e) {
             if (e.code() == Code.COMPACTED) {
-                listing = fromStart();
+                listing = PagedRange.of(keys.map(), 0);
             }
             throw e;
         }
-        long revision = at.revision() == 0 ? page.getHeader().getRevision() : at.revision();
-        listing = page.isMore() ? new Listing(PagedRange.after(page), revision) : null;
-        deliveredTo = page.isMore() ? deliveredTo : revision;
+        listing = page.isMore() ? at.after(page) : null;
+        deliveredTo = page.isMore() ? deliveredTo : at.revisionOf(page);
         return new Batch(
                 page.getKvs().stream()
                         .flatMap(stored -> decode(stored, false).stream())
@@ -178,18 +157,13 @@ public final class ShardMapFeed implements AutoCloseable {
         }
     }
 
-    private void closeWatch() {
-        PrefixWatch old = watch;
-        watch = null;
-        queue.clear();
-        if (old != null) {
-            old.close();
-        }
-    }
-
     @Override
     public void close() {
-        closeWatch();
+        queue.clear();
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
     }
 
     private final class Queueing implements PrefixWatch.Follower {
@@ -212,7 +186,7 @@ public final class ShardMapFeed implements AutoCloseable {
                 last = Math.max(last, event.getKeyValue().getModRevision());
             }
             if (!queue.offer(new Batch(List.copyOf(changes), last))) {
-                ended = new ControlPlaneException(Code.OVERLOADED, QUEUED_BATCHES + " batches are waiting", null);
+                ended = new ControlPlaneException(Code.OVERLOADED, QUEUED_BATCHES + " batches are waiting");
             }
         }
 

@@ -2,20 +2,20 @@ package io.foreshard.partitions.etcd;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.options.GetOption;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class ShardMapReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapReader.class);
-    private static final Duration RULE_RELIST_EVERY = Duration.ofMinutes(1);
     private static final Duration CONTACT_EVERY = Duration.ofSeconds(1);
 
     private final EtcdClient client;
@@ -54,8 +53,7 @@ public final class ShardMapReader implements AutoCloseable {
                 .weigher((String id, CustomerEntries entries) -> entries.weight())
                 .executor(Runnable::run)
                 .build();
-        this.rules =
-                new WatchedKeys<>(client, client.keys().rule(), RULE_RELIST_EVERY, MapCodec::rule, this::ruleChanged);
+        this.rules = new WatchedKeys<>(client, client.keys().rule(), MapCodec::rule, this::ruleChanged);
         later(Duration.ZERO);
     }
 
@@ -135,11 +133,8 @@ public final class ShardMapReader implements AutoCloseable {
 
     /** How old the map may be: zero while etcd answers and every watch in use runs. */
     public Duration staleness() {
-        return Duration.ofNanos(Math.max(
-                0,
-                System.nanoTime()
-                        - trustedUntilNanos
-                        - CONTACT_EVERY.multipliedBy(2).toNanos()));
+        long silentNanos = System.nanoTime() - trustedUntilNanos;
+        return Duration.ofNanos(Math.max(0, silentNanos - 2 * CONTACT_EVERY.toNanos()));
     }
 
     /** Entries held now, about. */
@@ -159,14 +154,8 @@ public final class ShardMapReader implements AutoCloseable {
         if (now != null) {
             return CompletableFuture.completedFuture(now);
         }
-        return client.get(client.keys().rule(), GetOption.DEFAULT).thenApply(answer -> {
-            Optional<KeyValue> stored = ShardMap.first(answer);
-            return stored.map(MapCodec::rule)
-                    .orElseThrow(() -> new ControlPlaneException(
-                            ControlPlaneException.Code.BROKEN,
-                            "etcd holds no default rule at " + client.keys().rule() + "; run foreshard init",
-                            null));
-        });
+        return client.get(client.keys().rule(), GetOption.DEFAULT)
+                .thenApply(answer -> Ops.first(answer).map(MapCodec::rule).orElseThrow(new ShardMap(client)::noRule));
     }
 
     private MapBucket bucket(ItemId item) {
@@ -240,26 +229,16 @@ public final class ShardMapReader implements AutoCloseable {
 
     /** Whether a watch in use has not come back yet; each is listed again automatically. */
     private boolean isInDoubt() {
-        if (rules.current().inDoubt()) {
-            return true;
-        }
-        for (int i = 0; i < Keys.BUCKETS; i++) {
-            MapBucket bucket = buckets.get(i);
-            if (bucket != null && bucket.isInDoubt()) {
-                return true;
-            }
-        }
-        return false;
+        return rules.current().inDoubt() || bucketsInUse().anyMatch(MapBucket::isInDoubt);
+    }
+
+    private Stream<MapBucket> bucketsInUse() {
+        return IntStream.range(0, Keys.BUCKETS).mapToObj(buckets::get).filter(Objects::nonNull);
     }
 
     private void later(Duration delay) {
-        if (closed) {
-            return;
-        }
-        try {
-            var unused = client.executor().schedule(this::contact, delay.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            closed = true;
+        if (!closed) {
+            client.later(delay, this::contact);
         }
     }
 
@@ -267,11 +246,6 @@ public final class ShardMapReader implements AutoCloseable {
     public void close() {
         closed = true;
         rules.close();
-        for (int i = 0; i < Keys.BUCKETS; i++) {
-            MapBucket bucket = buckets.get(i);
-            if (bucket != null) {
-                bucket.close();
-            }
-        }
+        bucketsInUse().forEach(MapBucket::close);
     }
 }

@@ -7,14 +7,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,36 +23,14 @@ import org.slf4j.LoggerFactory;
 public final class WatchedKeys<T> implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(WatchedKeys.class);
+    private static final Duration RELIST_EVERY = Duration.ofMinutes(1);
 
     private final String prefix;
     private final Function<KeyValue, T> decoder;
-    private final @Nullable Consumer<Snapshot<T>> listener;
-    private final Map<String, Stored> stored = new HashMap<>();
-    private final CompletableFuture<Void> firstListing = new CompletableFuture<>();
+    private final Consumer<Snapshot<T>> listener;
+    private final CountDownLatch firstListing = new CountDownLatch(1);
     private final PrefixWatch watch;
-    private @Nullable Snapshot<T> latest = new Snapshot<>(Map.of(), 0, true);
-    private long revision;
-    private boolean inDoubt = true;
-
-    /** As it came, or decoded once somebody has looked. */
-    private final class Stored {
-
-        private @Nullable KeyValue raw;
-        private Optional<T> value = Optional.empty();
-
-        Stored(KeyValue raw) {
-            this.raw = raw;
-        }
-
-        Optional<T> value() {
-            KeyValue undecoded = raw;
-            if (undecoded != null) {
-                value = decode(undecoded);
-                raw = null;
-            }
-            return value;
-        }
-    }
+    private volatile Snapshot<T> latest = new Snapshot<>(Map.of(), 0, true);
 
     /**
      * All values at one revision. Immutable.
@@ -67,47 +41,25 @@ public final class WatchedKeys<T> implements AutoCloseable {
      */
     public record Snapshot<T>(Map<String, T> values, long revision, boolean inDoubt) {}
 
-    /** For callers that look at {@link #current} now and then: what changes in between costs next to nothing. */
-    WatchedKeys(EtcdClient client, String prefix, Duration relistEvery, Function<KeyValue, T> decoder) {
-        this(client, prefix, relistEvery, decoder, null);
-    }
-
     /** @param listener gets every change; must not block */
-    WatchedKeys(
-            EtcdClient client,
-            String prefix,
-            Duration relistEvery,
-            Function<KeyValue, T> decoder,
-            @Nullable Consumer<Snapshot<T>> listener) {
+    WatchedKeys(EtcdClient client, String prefix, Function<KeyValue, T> decoder, Consumer<Snapshot<T>> listener) {
         this.prefix = prefix;
         this.decoder = decoder;
         this.listener = listener;
-        this.watch = PrefixWatch.listing(client, prefix, relistEvery, new Applying());
+        this.watch = PrefixWatch.listing(client, prefix, RELIST_EVERY, new Applying());
     }
 
-    public synchronized Snapshot<T> current() {
-        Snapshot<T> known = latest;
-        if (known == null) {
-            Map<String, T> values = new HashMap<>();
-            stored.forEach((name, entry) -> entry.value().ifPresent(value -> values.put(name, value)));
-            known = new Snapshot<>(Collections.unmodifiableMap(values), revision, inDoubt);
-            latest = known;
-        }
-        return known;
+    public Snapshot<T> current() {
+        return latest;
     }
 
     /** Waits for the first listing; returns whether it came in time. */
     public boolean awaitListing(Duration timeout) {
         try {
-            firstListing.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
+            return firstListing.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the first listing cannot fail", e);
         }
     }
 
@@ -116,81 +68,50 @@ public final class WatchedKeys<T> implements AutoCloseable {
         watch.close();
     }
 
-    private void changed() {
-        firstListing.complete(null);
-        if (listener == null) {
-            return;
-        }
-        try {
-            listener.accept(current());
-        } catch (RuntimeException e) {
-            LOG.error("a listener of {} failed", prefix, e);
-        }
-    }
-
-    private String name(KeyValue stored) {
-        return Keys.text(stored.getKey()).substring(prefix.length());
-    }
-
-    private Optional<T> decode(KeyValue stored) {
-        try {
-            return Optional.of(decoder.apply(stored));
-        } catch (RuntimeException e) {
-            LOG.warn("{}", e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private synchronized void replace(PagedRange.Content content) {
-        stored.clear();
-        content.entries().forEach(entry -> stored.put(name(entry), new Stored(entry)));
-        now(content.revision(), false);
-    }
-
-    private synchronized void apply(List<WatchEvent> events, long at) {
-        for (WatchEvent event : events) {
-            KeyValue entry = event.getKeyValue();
-            if (event.getEventType() == WatchEvent.EventType.PUT) {
-                stored.put(name(entry), new Stored(entry));
-            } else {
-                stored.remove(name(entry));
-            }
-        }
-        now(at, false);
-    }
-
-    /** Whether it was not in doubt before. */
-    private synchronized boolean doubt() {
-        boolean before = inDoubt;
-        now(revision, true);
-        return !before;
-    }
-
-    private void now(long at, boolean doubtful) {
-        revision = at;
-        inDoubt = doubtful;
-        latest = null;
-    }
-
     private final class Applying implements PrefixWatch.Follower {
+
+        private final Map<String, T> values = new HashMap<>();
 
         @Override
         public void onListing(PagedRange.Content content) {
-            replace(content);
-            changed();
+            values.clear();
+            content.entries().forEach(entry -> apply(entry, true));
+            publish(content.revision(), false);
         }
 
         @Override
-        public void onEvents(List<WatchEvent> events, long at) {
-            apply(events, at);
-            changed();
+        public void onEvents(List<WatchEvent> events, long revision) {
+            events.forEach(event -> apply(event.getKeyValue(), event.getEventType() == WatchEvent.EventType.PUT));
+            publish(revision, false);
         }
 
         @Override
         public void onDoubt(ControlPlaneException why) {
-            if (doubt()) {
+            if (!latest.inDoubt()) {
                 LOG.info("{}; listing again", why.getMessage());
-                changed();
+                publish(latest.revision(), true);
+            }
+        }
+
+        private void apply(KeyValue entry, boolean exists) {
+            String name = Keys.text(entry.getKey()).substring(prefix.length());
+            values.remove(name);
+            try {
+                if (exists) {
+                    values.put(name, decoder.apply(entry));
+                }
+            } catch (RuntimeException e) {
+                LOG.warn("{}", e.getMessage());
+            }
+        }
+
+        private void publish(long revision, boolean inDoubt) {
+            latest = new Snapshot<>(Collections.unmodifiableMap(new HashMap<>(values)), revision, inDoubt);
+            firstListing.countDown();
+            try {
+                listener.accept(latest);
+            } catch (RuntimeException e) {
+                LOG.error("a listener of {} failed", prefix, e);
             }
         }
     }

@@ -1,0 +1,50 @@
+package io.foreshard.partitions.etcd;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import java.util.Optional;
+
+/** The parts of a transaction and of its answer, for keys that are text. */
+final class Ops {
+
+    private Ops() {}
+
+    static Op get(String key) {
+        return Op.get(Keys.bytes(key), GetOption.DEFAULT);
+    }
+
+    static Op put(String key, ByteSequence value) {
+        return Op.put(Keys.bytes(key), value, PutOption.DEFAULT);
+    }
+
+    static Op putUnderLease(String key, ByteSequence value, long leaseId) {
+        return Op.put(
+                Keys.bytes(key), value, PutOption.builder().withLeaseId(leaseId).build());
+    }
+
+    static Op delete(String key) {
+        return Op.delete(Keys.bytes(key), DeleteOption.DEFAULT);
+    }
+
+    static Optional<KeyValue> first(GetResponse answer) {
+        return answer.getKvs().stream().findFirst();
+    }
+
+    /** An absent key has the mod-revision 0. */
+    static Cmp unchanged(String key, long modRevision) {
+        return new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(modRevision));
+    }
+
+    /** @param read position among the reads of the transaction */
+    static Optional<KeyValue> found(TxnResponse answer, int read) {
+        return first(answer.getGetResponses().get(read));
+    }
+}
