@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How to reach a partition and how long to try. Immutable; the password is never shown.
@@ -105,10 +106,12 @@ public record PartitionOptions(
 
     /** What a call fails with that got no connection, since others took all of them for too long. */
     public StoreException overloaded() {
-        return new StoreException(
-                StoreException.Code.OVERLOADED,
-                "partition " + id + " (" + address() + ") is busy with other calls",
-                null);
+        return failure(StoreException.Code.OVERLOADED, "is busy with other calls", null);
+    }
+
+    /** A failure whose message names the partition and its address. */
+    public StoreException failure(StoreException.Code code, String what, @Nullable Throwable cause) {
+        return new StoreException(code, "partition " + id + " (" + address() + ") " + what, cause);
     }
 
     @Override

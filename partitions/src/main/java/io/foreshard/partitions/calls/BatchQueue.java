@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -28,14 +29,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_SECONDS = 10;
 
-    /** Sends calls and waits for all answers. */
-    public interface Sender<C, R> {
-
-        /** @return the answers in the order of the calls; what it throws is what all of them fail with */
-        List<R> send(List<C> calls);
-    }
-
-    private final Sender<C, R> sender;
+    private final Function<List<C>, List<R>> sender;
     private final int maxBatch;
     private final Supplier<RuntimeException> overloaded;
     private final ThreadPoolExecutor threads;
@@ -61,10 +55,15 @@ public final class BatchQueue<C, R> implements AutoCloseable {
      * @param server for the names of the threads
      * @param maxBatch calls that are sent together at most
      * @param connections batches under way at one time
+     * @param sender sends calls and returns all answers in their order; what it throws is what all of them fail with
      * @param overloaded what a call fails with, unsent, if it waited for 3 s or {@value #MAX_WAITING} others wait
      */
     public BatchQueue(
-            String server, int maxBatch, int connections, Sender<C, R> sender, Supplier<RuntimeException> overloaded) {
+            String server,
+            int maxBatch,
+            int connections,
+            Function<List<C>, List<R>> sender,
+            Supplier<RuntimeException> overloaded) {
         this.sender = sender;
         this.maxBatch = maxBatch;
         this.overloaded = overloaded;
@@ -142,7 +141,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             return;
         }
         try {
-            List<R> answers = sender.send(batch.stream().map(Waiting::call).toList());
+            List<R> answers = sender.apply(batch.stream().map(Waiting::call).toList());
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).answer().complete(answers.get(i));
             }

@@ -38,11 +38,7 @@ public final class KnownRule {
     public DefaultRule get() {
         DefaultRule rule = known;
         if (rule == null) {
-            throw new StoreException(
-                    Code.UNREACHABLE,
-                    "partition " + options.id() + " (" + options.address()
-                            + ") was not reached yet since this process started",
-                    null);
+            throw options.failure(Code.UNREACHABLE, "was not reached yet since this process started", null);
         }
         return rule;
     }

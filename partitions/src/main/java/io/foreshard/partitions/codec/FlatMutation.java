@@ -48,14 +48,20 @@ public record FlatMutation(
 
     public static FlatMutation of(Mutation mutation) {
         return switch (mutation.kind()) {
-            case PUT -> put((Put) mutation);
+            case PUT -> {
+                Put put = (Put) mutation;
+                yield expiring(put, Optional.of(put.value()), put.expiry(), put.condition(), put.returnPrevious());
+            }
             case DELETE -> plain(mutation, Optional.empty(), ((Delete) mutation).returnPrevious(), 0, Set.of());
             case ADD -> plain(mutation, Optional.empty(), false, ((Add) mutation).delta(), Set.of());
             case APPEND -> {
                 ItemValue suffix = new StringValue(((Append) mutation).suffix());
                 yield plain(mutation, Optional.of(suffix), false, 0, Set.of());
             }
-            case EXPIRE -> expire((Expire) mutation);
+            case EXPIRE -> {
+                Expire expire = (Expire) mutation;
+                yield expiring(expire, Optional.empty(), expire.expiry(), expire.condition(), expire.returnValue());
+            }
             case HASH_PUT -> {
                 HashPut put = (HashPut) mutation;
                 yield plain(mutation, Optional.of(new HashValue(put.fields())), put.onlyIfAbsent(), 0, Set.of());
@@ -68,28 +74,10 @@ public record FlatMutation(
         };
     }
 
-    private static FlatMutation put(Put put) {
+    private static FlatMutation expiring(
+            Mutation mutation, Optional<ItemValue> value, Expiry expiry, Enum<?> condition, boolean flag) {
         return new FlatMutation(
-                put.kind(),
-                Optional.of(put.value()),
-                name(put.expiry()),
-                millis(put.expiry()),
-                put.condition().name(),
-                put.returnPrevious(),
-                0,
-                Set.of());
-    }
-
-    private static FlatMutation expire(Expire expire) {
-        return new FlatMutation(
-                expire.kind(),
-                Optional.empty(),
-                name(expire.expiry()),
-                millis(expire.expiry()),
-                expire.condition().name(),
-                expire.returnValue(),
-                0,
-                Set.of());
+                mutation.kind(), value, name(expiry), millis(expiry), condition.name(), flag, 0, Set.of());
     }
 
     private static FlatMutation plain(

@@ -2,7 +2,7 @@ package io.foreshard.partitions.codec;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,19 +27,17 @@ public final class RuleText {
         if (known != null && known.epoch() == epoch && known.partitions().equals(partitions)) {
             return known.rule();
         }
-        Map<Boolean, List<String>> parts =
-                Arrays.stream(partitions.split(",", -1)).collect(Collectors.partitioningBy(part -> part.contains("=")));
+        List<PartitionId> names = new ArrayList<>();
         Map<String, PartitionId> groups = new TreeMap<>();
-        for (String group : parts.getOrDefault(true, List.of())) {
-            int equals = group.indexOf('=');
-            groups.put(group.substring(0, equals), new PartitionId(group.substring(equals + 1)));
+        for (String part : partitions.split(",", -1)) {
+            int equals = part.indexOf('=');
+            if (equals < 0) {
+                names.add(new PartitionId(part));
+            } else {
+                groups.put(part.substring(0, equals), new PartitionId(part.substring(equals + 1)));
+            }
         }
-        DefaultRule rule = new DefaultRule(
-                        parts.getOrDefault(false, List.of()).stream()
-                                .map(PartitionId::new)
-                                .toList(),
-                        epoch)
-                .withTableGroups(groups);
+        DefaultRule rule = new DefaultRule(names, epoch).withTableGroups(groups);
         last = new Parsed(epoch, partitions, rule);
         return rule;
     }

@@ -17,14 +17,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +33,7 @@ final class PostgresCommands implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresCommands.class);
     private static final int MAX_BATCH = 64;
+    private static final Answer NOTHING = new Answer(Optional.empty(), Optional.empty(), false);
 
     private final PartitionOptions options;
     private final PostgresPool pool;
@@ -126,45 +124,41 @@ final class PostgresCommands implements AutoCloseable {
     private List<Answer> perform(Connection connection, List<StoreCall> calls, long most) throws SQLException {
         List<StoreCall> commands = calls.stream()
                 .filter(call -> call.command().isPresent())
-                .sorted(Comparator.comparingLong(
-                        call -> ItemKeys.of(call.item()).itemLock()))
+                .sorted(Comparator.comparingLong(StoreCall::itemLock))
                 .toList();
         List<StoreCall> looks = calls.stream().filter(StoreCall::wantsHeld).toList();
-        IdentityHashMap<StoreCall, CommandOutcome> outcomes = new IdentityHashMap<>();
-        IdentityHashMap<StoreCall, Held> held = new IdentityHashMap<>();
-        Set<StoreCall> busy = Collections.newSetFromMap(new IdentityHashMap<>());
+        IdentityHashMap<StoreCall, Answer> answers = new IdentityHashMap<>();
         try (PreparedStatement statement = connection.prepareStatement(sql(commands, looks))) {
-            CallColumns columns = new CallColumns(statement);
+            Parameters set = new Parameters(statement);
             if (!commands.isEmpty()) {
-                columns.commands(commands, options.id().name());
+                StoreCall.setCommands(set, commands, options.id().name());
             }
             if (!looks.isEmpty()) {
-                columns.number(options.retryWindow().toMillis());
-                columns.items(looks);
-                columns.numbers(looks, StoreCall::operationsAfter);
-                columns.number(most);
+                set.add(options.retryWindow().toMillis());
+                set.items(looks, StoreCall::item);
+                set.numbers(looks, StoreCall::operationsAfter);
+                set.add(most);
             }
             long sentNanos = System.nanoTime();
             statement.execute();
             long receivedNanos = System.nanoTime();
             if (!commands.isEmpty()) {
-                readOutcomes(statement.getResultSet(), commands, outcomes, busy);
+                ResultSet row = statement.getResultSet();
+                for (StoreCall call : commands) {
+                    row.next();
+                    answers.put(call, outcome(row));
+                }
                 var unused = statement.getMoreResults(Statement.CLOSE_CURRENT_RESULT);
             }
-            if (!looks.isEmpty()) {
-                readHeld(
-                        statement.getResultSet(),
-                        looks,
-                        held,
-                        storeMillis -> reads.clock().answered(storeMillis, sentNanos, receivedNanos));
+            ResultSet row = statement.getResultSet();
+            for (StoreCall call : looks) {
+                row.next();
+                reads.clock().answered(row.getLong("now"), sentNanos, receivedNanos);
+                Answer before = answers.getOrDefault(call, NOTHING);
+                answers.put(call, new Answer(before.outcome(), held(row, call), before.isBusy()));
             }
         }
-        return calls.stream()
-                .map(call -> new Answer(
-                        Optional.ofNullable(outcomes.get(call)),
-                        Optional.ofNullable(held.get(call)),
-                        busy.contains(call)))
-                .toList();
+        return calls.stream().map(call -> answers.getOrDefault(call, NOTHING)).toList();
     }
 
     private static String sql(List<StoreCall> commands, List<StoreCall> looks) {
@@ -174,37 +168,22 @@ final class PostgresCommands implements AutoCloseable {
         return looks.isEmpty() ? PostgresStatements.EXECUTE : PostgresStatements.EXECUTE_AND_INSPECT;
     }
 
-    private static void readOutcomes(
-            ResultSet row,
-            List<StoreCall> commands,
-            IdentityHashMap<StoreCall, CommandOutcome> outcomes,
-            Set<StoreCall> busy)
-            throws SQLException {
-        for (StoreCall call : commands) {
-            row.next();
-            String outcome = row.getString("outcome");
-            if (outcome.equals("BUSY")) {
-                busy.add(call);
-            } else if (!outcome.equals("RULE")) {
-                boolean done = outcome.equals("DONE");
-                OwnerRecord owner = PostgresRows.owner(row);
-                outcomes.put(call, new CommandOutcome(done, owner, row.getLong("version")));
-            }
+    private static Answer outcome(ResultSet row) throws SQLException {
+        String name = row.getString("outcome");
+        if (name.equals("BUSY") || name.equals("RULE")) {
+            return new Answer(Optional.empty(), Optional.empty(), name.equals("BUSY"));
         }
+        var outcome = new CommandOutcome(name.equals("DONE"), PostgresRows.owner(row), row.getLong("version"));
+        return new Answer(Optional.of(outcome), Optional.empty(), false);
     }
 
-    private void readHeld(
-            ResultSet row, List<StoreCall> looks, IdentityHashMap<StoreCall, Held> held, LongConsumer storeMillis)
-            throws SQLException {
-        for (StoreCall call : looks) {
-            row.next();
-            storeMillis.accept(row.getLong("now"));
-            if (!"LARGE".equals(row.getString("kind"))) {
-                OwnerRecord own = PostgresRows.owner(row);
-                OwnerRecord effective = reads.effective(row, call.item(), own);
-                held.put(call, new Held(own, effective, snapshot(row, call), row.getLong("shadow_reads")));
-            }
+    private Optional<Held> held(ResultSet row, StoreCall call) throws SQLException {
+        if ("LARGE".equals(row.getString("kind"))) {
+            return Optional.empty();
         }
+        OwnerRecord own = PostgresRows.owner(row);
+        OwnerRecord effective = reads.effective(row, call.item(), own);
+        return Optional.of(new Held(own, effective, snapshot(row, call), row.getLong("shadow_reads")));
     }
 
     private static Optional<ItemSnapshot> snapshot(ResultSet row, StoreCall call) throws SQLException {

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.postgres;
 
+import com.google.common.base.Throwables;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
@@ -78,14 +79,10 @@ public final class PostgresFailures {
     }
 
     private static boolean neverConnected(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException
-                    || cause instanceof UnknownHostException
-                    || cause instanceof NoRouteToHostException) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof ConnectException
+                        || cause instanceof UnknownHostException
+                        || cause instanceof NoRouteToHostException);
     }
 
     private static String rootState(SQLException failure) {
@@ -107,7 +104,6 @@ public final class PostgresFailures {
         String message =
                 String.valueOf(innermost.getMessage()).lines().findFirst().orElse("no reason given")
                         + (cause == null || cause instanceof ConnectException ? "" : " " + cause.getMessage());
-        return new StoreException(
-                code, "partition " + options.id() + " (" + options.address() + ") " + what + ": " + message, failure);
+        return options.failure(code, what + ": " + message, failure);
     }
 }

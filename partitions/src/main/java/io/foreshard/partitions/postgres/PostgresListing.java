@@ -4,7 +4,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -22,36 +21,25 @@ final class PostgresListing {
     private PostgresListing() {}
 
     static ItemPage page(Connection connection, String cursor, int limit) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(PAGE)) {
-            boolean first = cursor.equals(ItemPage.START);
-            query.setBytes(
-                    1, first ? new byte[0] : ItemKeys.bytes(ItemId.parse(cursor).customerId()));
-            query.setBytes(
-                    2, first ? new byte[0] : ItemKeys.bytes(ItemId.parse(cursor).itemId()));
-            query.setInt(3, limit);
-            try (ResultSet rows = query.executeQuery()) {
-                return page(rows, limit);
+        boolean first = cursor.equals(ItemPage.START);
+        byte[] customer = ItemKeys.bytes(first ? "" : ItemId.parse(cursor).customerId());
+        byte[] item = ItemKeys.bytes(first ? "" : ItemId.parse(cursor).itemId());
+        try (PreparedStatement query = connection.prepareStatement(PAGE);
+                ResultSet rows = Statements.bind(query, customer, item, limit).executeQuery()) {
+            List<Listed> items = new ArrayList<>();
+            String next = ItemPage.END;
+            while (rows.next()) {
+                ItemId seen = PostgresRows.item(rows);
+                next = rows.getRow() < limit ? ItemPage.END : seen.key();
+                if (rows.getString("kind") != null) {
+                    items.add(listed(seen, rows));
+                }
             }
+            return new ItemPage(items, next);
         }
     }
 
-    private static ItemPage page(ResultSet rows, int limit) throws SQLException {
-        List<Listed> items = new ArrayList<>();
-        String last = ItemPage.END;
-        int seen = 0;
-        while (rows.next()) {
-            ItemId item = new ItemId(text(rows, "customer"), text(rows, "item"));
-            last = item.key();
-            seen++;
-            if (rows.getString("kind") != null) {
-                items.add(new Listed(
-                        item, Role.valueOf(rows.getString("role")), rows.getLong("version"), rows.getLong("size")));
-            }
-        }
-        return new ItemPage(items, seen < limit ? ItemPage.END : last);
-    }
-
-    private static String text(ResultSet row, String column) throws SQLException {
-        return new String(row.getBytes(column), StandardCharsets.UTF_8);
+    static Listed listed(ItemId item, ResultSet row) throws SQLException {
+        return new Listed(item, Role.valueOf(row.getString("role")), row.getLong("version"), row.getLong("size"));
     }
 }

@@ -10,7 +10,6 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
-import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -18,12 +17,6 @@ import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.calls.KnownRule;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +30,7 @@ import java.util.function.BiFunction;
 public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     /** Rows deleted by one statement of a trim. */
-    private static final int TRIM_BATCH = 10_000;
+    private static final long TRIM_BATCH = 10_000;
 
     /** Up to so many items they are counted; beyond it the planner's estimate is good enough. */
     private static final long COUNT_LIMIT = 100_000;
@@ -105,7 +98,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
             return AsyncPartitionStore.super.apply(given);
         }
         try {
-            return rule.apply(known -> pool.write(new PostgresWriteBatch(writes, known, given)::apply));
+            return rule.apply(known -> pool.write(connection -> writes.applyAll(connection, known, given)));
         } catch (StoreException e) {
             if (e.code() != StoreException.Code.BROKEN) {
                 throw e;
@@ -153,34 +146,27 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public boolean assignCustomer(String customerId, Home home) {
-        return pool.write(connection -> {
-            try (PreparedStatement assign = connection.prepareStatement(PostgresStatements.ASSIGN_CUSTOMER)) {
-                assign.setBytes(1, ItemKeys.bytes(customerId));
-                assign.setLong(2, ItemKeys.customerLock(customerId));
-                assign.setLong(3, PostgresSchema.RULE_LOCK);
-                assign.setString(4, home.partition().name());
-                assign.setLong(5, home.epoch());
-                try (ResultSet row = assign.executeQuery()) {
-                    row.next();
-                    return row.getBoolean(1);
-                }
-            }
-        });
+        return pool.write(connection -> Statements.one(
+                connection,
+                PostgresStatements.ASSIGN_CUSTOMER,
+                row -> row.getBoolean(1),
+                ItemKeys.bytes(customerId),
+                ItemKeys.customerLock(customerId),
+                PostgresSchema.RULE_LOCK,
+                home.partition().name(),
+                home.epoch()));
     }
 
     @Override
     public List<Listed> list(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
-        return pool.read(connection -> {
-            try (PreparedStatement list = connection.prepareStatement(PostgresStatements.LIST)) {
-                list.setBytes(1, ItemKeys.bytes(customerId));
-                list.setBytes(2, ItemKeys.bytes(afterItemId.orElse("")));
-                list.setInt(3, limit);
-                try (ResultSet rows = list.executeQuery()) {
-                    return listed(customerId, rows);
-                }
-            }
-        });
+        return pool.read(connection -> Statements.list(
+                connection,
+                PostgresStatements.LIST,
+                row -> PostgresListing.listed(new ItemId(customerId, PostgresRows.text(row, "item")), row),
+                ItemKeys.bytes(customerId),
+                ItemKeys.bytes(afterItemId.orElse("")),
+                limit));
     }
 
     /** Rows come last. Their cursors begin with a colon, as no item does. */
@@ -203,51 +189,41 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public long endOfChangeLog() {
-        return pool.read(connection -> number(connection, PostgresStatements.END_OF_CHANGE_LOG));
+        return pool.read(
+                connection -> Statements.one(connection, PostgresStatements.END_OF_CHANGE_LOG, row -> row.getLong(1)));
     }
 
     @Override
     public void trim(long belowSequence) {
-        pool.write(connection -> update(connection, PostgresStatements.RAISE_FLOOR, belowSequence));
-        pool.write(connection -> update(connection, PostgresStatements.DELETE_FUTURE));
+        update(PostgresStatements.RAISE_FLOOR, belowSequence);
+        update(PostgresStatements.DELETE_FUTURE);
         long trimmed;
         do {
-            trimmed = pool.write(connection -> update(connection, PostgresStatements.TRIM_LOG, TRIM_BATCH));
+            trimmed = update(PostgresStatements.TRIM_LOG, TRIM_BATCH);
         } while (trimmed == TRIM_BATCH);
         long window = options.retryWindow().toMillis();
         do {
-            trimmed = pool.write(
-                    connection -> update(connection, PostgresStatements.TRIM_OPERATIONS, window, TRIM_BATCH));
+            trimmed = update(PostgresStatements.TRIM_OPERATIONS, window, TRIM_BATCH);
         } while (trimmed == TRIM_BATCH);
     }
 
     @Override
     public Size size() {
         readClock();
-        Size estimate = pool.read(connection -> size(connection, PostgresStatements.ROUGH_COUNT));
-        return estimate.items() > COUNT_LIMIT
-                ? estimate
-                : pool.read(connection -> size(connection, PostgresStatements.EXACT_COUNT));
+        Size estimate = count(PostgresStatements.ROUGH_COUNT);
+        return estimate.items() > COUNT_LIMIT ? estimate : count(PostgresStatements.EXACT_COUNT);
     }
 
     @Override
     public List<String> warnings() {
-        return pool.read(connection -> {
-            try (PreparedStatement query = connection.prepareStatement(PostgresStatements.WARNINGS);
-                    ResultSet rows = query.executeQuery()) {
-                List<String> warnings = new ArrayList<>();
-                while (rows.next()) {
-                    warnings.add(rows.getString(1));
-                }
-                return warnings;
-            }
-        });
+        return pool.read(
+                connection -> Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)));
     }
 
     private void readClock() {
         pool.read(connection -> {
             long sentNanos = System.nanoTime();
-            long storeMillis = number(connection, PostgresStatements.NOW);
+            long storeMillis = Statements.one(connection, PostgresStatements.NOW, row -> row.getLong(1));
             clock().answered(storeMillis, sentNanos, System.nanoTime());
             return storeMillis;
         });
@@ -265,41 +241,12 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         pool.close();
     }
 
-    private static List<Listed> listed(String customerId, ResultSet rows) throws SQLException {
-        List<Listed> listed = new ArrayList<>();
-        while (rows.next()) {
-            String key = new String(rows.getBytes("item"), StandardCharsets.UTF_8);
-            listed.add(new Listed(
-                    new ItemId(customerId, key),
-                    Role.valueOf(rows.getString("role")),
-                    rows.getLong("version"),
-                    rows.getLong("size")));
-        }
-        return listed;
+    private Size count(String sql) {
+        return pool.read(connection ->
+                Statements.one(connection, sql, row -> new Size(Math.max(0, row.getLong(1)), row.getLong(2))));
     }
 
-    private static Size size(Connection connection, String sql) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql);
-                ResultSet row = query.executeQuery()) {
-            row.next();
-            return new Size(Math.max(0, row.getLong(1)), row.getLong(2));
-        }
-    }
-
-    private static long number(Connection connection, String sql) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(sql);
-                ResultSet row = query.executeQuery()) {
-            row.next();
-            return row.getLong(1);
-        }
-    }
-
-    private static long update(Connection connection, String sql, long... arguments) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(sql)) {
-            for (int i = 0; i < arguments.length; i++) {
-                update.setLong(i + 1, arguments[i]);
-            }
-            return update.executeUpdate();
-        }
+    private long update(String sql, Object... arguments) {
+        return pool.write(connection -> Statements.call(connection, sql, arguments));
     }
 }

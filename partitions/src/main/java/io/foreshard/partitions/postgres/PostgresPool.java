@@ -109,10 +109,9 @@ public final class PostgresPool implements AutoCloseable {
                     Connection other = connection()) {
                 int session = session(one);
                 if (session == session(other)) {
-                    throw new StoreException(
+                    throw options.failure(
                             StoreException.Code.BROKEN,
-                            "partition " + options.id() + " (" + options.address()
-                                    + ") is behind a connection pooler in"
+                            "is behind a connection pooler in"
                                     + " transaction mode, which loses settings and prepared statements; connect to"
                                     + " PostgreSQL itself, or set pool_mode=session for this database",
                             null);

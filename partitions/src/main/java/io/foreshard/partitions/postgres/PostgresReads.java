@@ -13,7 +13,6 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.partitions.codec.RuleText;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -38,8 +37,16 @@ final class PostgresReads {
     }
 
     List<ReadOutcome> read(Connection connection, List<Located> items) throws SQLException {
+        boolean one = items.size() == 1;
         try (PreparedStatement query =
-                items.size() == 1 ? one(connection, items.get(0).item()) : many(connection, items)) {
+                connection.prepareStatement(one ? PostgresStatements.READ_ONE : PostgresStatements.READ_MANY)) {
+            if (one) {
+                ItemId item = items.get(0).item();
+                byte[] customer = ItemKeys.bytes(item.customerId());
+                Statements.bind(query, customer, ItemKeys.bytes(item.itemId()), customer);
+            } else {
+                new Parameters(query).items(items, Located::item);
+            }
             long sentNanos = System.nanoTime();
             try (ResultSet rows = query.executeQuery()) {
                 return judged(rows, items, sentNanos);
@@ -72,12 +79,9 @@ final class PostgresReads {
     }
 
     ChangeLogPage changesSince(Connection connection, long sequence, int limit) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(PostgresStatements.CHANGES)) {
-            query.setLong(1, sequence);
-            query.setInt(2, limit + 1);
-            try (ResultSet rows = query.executeQuery()) {
-                return page(rows, sequence, limit);
-            }
+        try (PreparedStatement query = connection.prepareStatement(PostgresStatements.CHANGES);
+                ResultSet rows = Statements.bind(query, sequence, limit + 1).executeQuery()) {
+            return page(rows, sequence, limit);
         }
     }
 
@@ -87,27 +91,6 @@ final class PostgresReads {
         return partition == null
                 ? Optional.empty()
                 : Optional.of(new Home(new PartitionId(partition), row.getLong("customer_epoch")));
-    }
-
-    private static PreparedStatement one(Connection connection, ItemId item) throws SQLException {
-        PreparedStatement query = connection.prepareStatement(PostgresStatements.READ_ONE);
-        query.setBytes(1, ItemKeys.bytes(item.customerId()));
-        query.setBytes(2, ItemKeys.bytes(item.itemId()));
-        query.setBytes(3, ItemKeys.bytes(item.customerId()));
-        return query;
-    }
-
-    private static PreparedStatement many(Connection connection, List<Located> items) throws SQLException {
-        PreparedStatement query = connection.prepareStatement(PostgresStatements.READ_MANY);
-        byte[][] customers = items.stream()
-                .map(located -> ItemKeys.bytes(located.item().customerId()))
-                .toArray(byte[][]::new);
-        byte[][] keys = items.stream()
-                .map(located -> ItemKeys.bytes(located.item().itemId()))
-                .toArray(byte[][]::new);
-        query.setArray(1, connection.createArrayOf("bytea", customers));
-        query.setArray(2, connection.createArrayOf("bytea", keys));
-        return query;
     }
 
     private ReadOutcome judged(ResultSet row, Located located) throws SQLException {
@@ -156,9 +139,7 @@ final class PostgresReads {
         return new ChangeLogPage.Entry(
                 row.getLong("sequence"),
                 ChangeLogPage.Kind.valueOf(row.getString("kind")),
-                new ItemId(
-                        new String(row.getBytes("customer"), StandardCharsets.UTF_8),
-                        new String(row.getBytes("item"), StandardCharsets.UTF_8)),
+                PostgresRows.item(row),
                 row.getLong("epoch"),
                 row.getLong("version"));
     }

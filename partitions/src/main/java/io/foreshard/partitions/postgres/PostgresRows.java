@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Fence;
@@ -17,6 +18,7 @@ import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import io.foreshard.partitions.codec.FlatReply;
+import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -74,12 +76,12 @@ public final class PostgresRows {
                 row.getString("reply"), row.getLong("reply_amount"), text == null ? Bytes.EMPTY : Bytes.wrap(text));
     }
 
-    static AppliedOperation operation(ResultSet row) throws SQLException {
-        return new AppliedOperation(
-                OperationId.of(row.getObject("operation", java.util.UUID.class)),
-                row.getLong("applied_at"),
-                row.getLong("version"),
-                reply(row).reply());
+    static ItemId item(ResultSet row) throws SQLException {
+        return new ItemId(text(row, "customer"), text(row, "item"));
+    }
+
+    static String text(ResultSet row, String column) throws SQLException {
+        return new String(row.getBytes(column), StandardCharsets.UTF_8);
     }
 
     static String name(Bytes field) {

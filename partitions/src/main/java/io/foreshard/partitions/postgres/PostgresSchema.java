@@ -1,5 +1,6 @@
 package io.foreshard.partitions.postgres;
 
+import com.google.common.io.Resources;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.StableHash;
@@ -7,14 +8,10 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.codec.RuleText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Creates what the store needs, once, and hands over the default rule. All of it in one transaction under one lock, so
  * any number of processes may try at the same time.
  */
-final class PostgresSchema {
+record PostgresSchema(PartitionId id) {
 
     /** Of this program. A store with a higher one was written by a newer release. */
     static final int VERSION = 3;
@@ -33,15 +30,8 @@ final class PostgresSchema {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSchema.class);
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
-    private static final String TABLES = "schema-3.sql";
     private static final String BATCH_FUNCTIONS = "batch-3.sql";
-    private static final List<String> FUNCTIONS = List.of("mutation-3.sql", "command-3.sql");
-
-    private final PartitionId id;
-
-    PostgresSchema(PartitionId id) {
-        this.id = id;
-    }
+    private static final List<String> SCRIPTS = List.of("schema-3.sql", "mutation-3.sql", "command-3.sql");
 
     /** Returns the rule that the store goes by now. */
     DefaultRule initialize(Connection connection, DefaultRule given) throws SQLException {
@@ -61,15 +51,19 @@ final class PostgresSchema {
 
     /** The rule that the store goes by. */
     static DefaultRule rule(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT rule_epoch, rule_partitions FROM foreshard.partition")) {
-            row.next();
-            return RuleText.parse(row.getLong(1), row.getString(2));
-        }
+        return Statements.one(
+                connection,
+                "SELECT rule_epoch, rule_partitions FROM foreshard.partition",
+                row -> RuleText.parse(row.getLong(1), row.getString(2)));
     }
 
     private DefaultRule takeOver(Connection connection, DefaultRule given) throws SQLException {
-        requireOwnPartition(connection);
+        String owner =
+                Statements.one(connection, "SELECT partition_id FROM foreshard.partition", row -> row.getString(1));
+        if (!owner.equals(id.name())) {
+            throw broken("shares its database with partition " + owner
+                    + "; expected a database of its own for each partition");
+        }
         DefaultRule held = rule(connection);
         if (given.epoch() == held.epoch() && !given.equals(held)) {
             throw broken("holds another default rule of epoch " + held.epoch() + " (" + RuleText.partitions(held)
@@ -79,94 +73,60 @@ final class PostgresSchema {
             return held;
         }
         lock(connection, RULE_LOCK);
-        try (PreparedStatement update =
-                connection.prepareStatement("UPDATE foreshard.partition SET rule_epoch = ?, rule_partitions = ?")) {
-            update.setLong(1, given.epoch());
-            update.setString(2, RuleText.partitions(given));
-            update.executeUpdate();
-        }
+        Statements.call(
+                connection,
+                "UPDATE foreshard.partition SET rule_epoch = ?, rule_partitions = ?",
+                given.epoch(),
+                RuleText.partitions(given));
         return given;
     }
 
-    private void requireOwnPartition(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT partition_id FROM foreshard.partition")) {
-            row.next();
-            if (!row.getString(1).equals(id.name())) {
-                throw broken("shares its database with partition " + row.getString(1)
-                        + "; expected a database of its own for each partition");
-            }
-        }
-    }
-
     private void create(Connection connection, DefaultRule given) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(resource(TABLES));
+        for (String script : SCRIPTS) {
+            Statements.run(connection, resource(script));
         }
-        createFunctions(connection);
-        try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO foreshard.partition (partition_id, rule_epoch, rule_partitions) VALUES (?, ?, ?)")) {
-            insert.setString(1, id.name());
-            insert.setLong(2, given.epoch());
-            insert.setString(3, RuleText.partitions(given));
-            insert.executeUpdate();
-        }
-    }
-
-    private static void createFunctions(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            for (String script : FUNCTIONS) {
-                statement.execute(resource(script));
-            }
-            statement.execute("INSERT INTO foreshard.schema_version VALUES (" + VERSION + ")");
-        }
+        Statements.run(connection, "INSERT INTO foreshard.schema_version VALUES (" + VERSION + ")");
+        Statements.call(
+                connection,
+                "INSERT INTO foreshard.partition (partition_id, rule_epoch, rule_partitions) VALUES (?, ?, ?)",
+                id.name(),
+                given.epoch(),
+                RuleText.partitions(given));
     }
 
     /** To a store that an older release of the same schema has made. */
     private void addBatchFunctions(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            if (holds(statement, "to_regproc('foreshard.number_change') IS NOT NULL")) {
-                return;
-            }
-            if (holds(
-                    statement,
-                    "has_schema_privilege('foreshard', 'CREATE') AND current_setting('transaction_read_only') = 'off'")) {
-                statement.execute(resource(BATCH_FUNCTIONS));
-            } else {
-                LOG.warn(
-                        "partition {} takes the writes of a pipeline one at a time: it lacks functions of this release, and"
-                                + " its user may not create them; start once with a user who may",
-                        id);
-            }
+        if (holds(connection, "to_regproc('foreshard.number_change') IS NOT NULL")) {
+            return;
+        }
+        if (holds(
+                connection,
+                "has_schema_privilege('foreshard', 'CREATE') AND current_setting('transaction_read_only') = 'off'")) {
+            Statements.run(connection, resource(BATCH_FUNCTIONS));
+        } else {
+            LOG.warn(
+                    "partition {} takes the writes of a pipeline one at a time: it lacks functions of this release, and"
+                            + " its user may not create them; start once with a user who may",
+                    id);
         }
     }
 
-    private static boolean holds(Statement statement, String condition) throws SQLException {
-        try (ResultSet row = statement.executeQuery("SELECT " + condition)) {
-            row.next();
-            return row.getBoolean(1);
-        }
+    private static boolean holds(Connection connection, String condition) throws SQLException {
+        return Statements.one(connection, "SELECT " + condition, row -> row.getBoolean(1));
     }
 
     /** 0 if there is no schema yet. Creates nothing that is there: that needs rights, and a store that can be written. */
     private static int version(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            if (!holds(statement, "to_regclass('foreshard.schema_version') IS NOT NULL")) {
-                statement.execute("CREATE SCHEMA IF NOT EXISTS foreshard");
-                statement.execute("CREATE TABLE IF NOT EXISTS foreshard.schema_version (version integer PRIMARY KEY)");
-            }
-            try (ResultSet row = statement.executeQuery("SELECT max(version) FROM foreshard.schema_version")) {
-                row.next();
-                return row.getInt(1);
-            }
+        if (!holds(connection, "to_regclass('foreshard.schema_version') IS NOT NULL")) {
+            Statements.run(connection, "CREATE SCHEMA IF NOT EXISTS foreshard");
+            Statements.run(
+                    connection, "CREATE TABLE IF NOT EXISTS foreshard.schema_version (version integer PRIMARY KEY)");
         }
+        return Statements.one(connection, "SELECT max(version) FROM foreshard.schema_version", row -> row.getInt(1));
     }
 
     private static void lock(Connection connection, long key) throws SQLException {
-        try (PreparedStatement lock = connection.prepareStatement("SELECT pg_advisory_xact_lock(?)")) {
-            lock.setLong(1, key);
-            lock.execute();
-        }
+        Statements.call(connection, "SELECT pg_advisory_xact_lock(?)", key);
     }
 
     private StoreException broken(String what) {
@@ -174,12 +134,8 @@ final class PostgresSchema {
     }
 
     private static String resource(String name) {
-        String path = "/io/foreshard/partitions/postgres/" + name;
-        try (InputStream script = PostgresSchema.class.getResourceAsStream(path)) {
-            if (script == null) {
-                throw new IllegalStateException("the class path lacks " + path);
-            }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return Resources.toString(Resources.getResource(PostgresSchema.class, name), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

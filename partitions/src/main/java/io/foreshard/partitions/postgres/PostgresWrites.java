@@ -10,6 +10,7 @@ import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
+import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.codec.FlatMutation;
@@ -18,17 +19,17 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /** Writes: one call each of the function that judges and does it. */
-final class PostgresWrites {
+record PostgresWrites(PartitionId self) {
 
-    private final PartitionId self;
-
-    PostgresWrites(PartitionId self) {
-        this.self = self;
-    }
+    private record Row(int position, Write write, ItemKeys keys) {}
 
     /** Empty if the store goes by another rule. */
     Optional<WriteOutcome> apply(
@@ -40,7 +41,7 @@ final class PostgresWrites {
         try (PreparedStatement call = connection.prepareStatement(sql)) {
             int next = setItem(call, conditional ? setCondition(call, item, flat) : 1, rule, item);
             call.setLong(next++, epoch);
-            call.setObject(next++, new UUID(operation.high(), operation.low()));
+            call.setObject(next++, uuid(operation));
             call.setLong(next++, MutationRules.MAX_VALUE_BYTES);
             if (conditional) {
                 call.setBoolean(next, flat.flag());
@@ -58,17 +59,65 @@ final class PostgresWrites {
         }
     }
 
+    /**
+     * Writes in one transaction, so that the server flushes its log once for all of them. Each keeps the lock of its item until the commit: they go in the
+     * order of their locks, so that two transactions never wait for each other. Empty if the store goes by another rule.
+     */
+    Optional<List<WriteOutcome>> applyAll(Connection connection, DefaultRule rule, List<Write> given)
+            throws SQLException {
+        List<Row> rows = IntStream.range(0, given.size())
+                .mapToObj(i -> new Row(i, given.get(i), ItemKeys.of(given.get(i).item())))
+                .sorted(Comparator.comparingLong(row -> row.keys().itemLock()))
+                .toList();
+        WriteOutcome[] outcomes = new WriteOutcome[given.size()];
+        boolean complete = true;
+        try (PreparedStatement call = connection.prepareStatement(PostgresStatements.APPLY_ALL)) {
+            setAll(new Parameters(call), rule, rows);
+            try (ResultSet answers = call.executeQuery()) {
+                for (Row row : rows) {
+                    answers.next();
+                    Optional<WriteOutcome> outcome = outcome(
+                            answers, rule, row.write().item(), row.write().epoch());
+                    complete &= outcome.isPresent();
+                    outcome.ifPresent(known -> outcomes[row.position()] = known);
+                }
+            }
+        }
+        return complete ? Optional.of(Arrays.asList(outcomes)) : Optional.empty();
+    }
+
+    private void setAll(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
+        List<Write> writes = rows.stream().map(Row::write).toList();
+        List<FlatMutation> mutations =
+                writes.stream().map(Write::mutation).map(FlatMutation::of).toList();
+        set.items(writes, Write::item);
+        set.numbers(rows, row -> row.keys().itemLock());
+        set.numbers(rows, row -> row.keys().customerLock());
+        set.texts(
+                writes,
+                write -> rule.homeOf(write.item().customerId()).partition().name());
+        set.numbers(writes, Write::epoch);
+        set.array("uuid", writes.stream().map(write -> uuid(write.operation())).toArray(UUID[]::new));
+        set.texts(mutations, mutation -> mutation.kind().name());
+        set.values(mutations, FlatMutation::value);
+        set.texts(mutations, FlatMutation::expiry);
+        set.numbers(mutations, FlatMutation::expiryMillis);
+        set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? mutation.condition() : null);
+        set.texts(mutations, mutation -> mutation.isConditionalExpiry() ? FlatMutation.ALWAYS : mutation.condition());
+        set.array("boolean", mutations.stream().map(FlatMutation::flag).toArray(Boolean[]::new));
+        set.numbers(mutations, FlatMutation::delta);
+        set.texts(mutations, mutation -> String.join(",", names(mutation)));
+        set.add(PostgresSchema.RULE_LOCK, self.name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES);
+    }
+
     /** Empty if the store goes by another rule. */
-    Optional<WriteOutcome> outcome(ResultSet row, DefaultRule rule, ItemId item, long epoch) throws SQLException {
+    private Optional<WriteOutcome> outcome(ResultSet row, DefaultRule rule, ItemId item, long epoch)
+            throws SQLException {
         return switch (row.getString("outcome")) {
             case "ACCEPTED" -> Optional.of(accepted(row));
             case "REFUSED" -> Optional.of(refused(row, rule, item, epoch));
             default -> Optional.empty();
         };
-    }
-
-    PartitionId self() {
-        return self;
     }
 
     private static int setCondition(PreparedStatement call, ItemId item, FlatMutation expire) throws SQLException {
@@ -114,7 +163,7 @@ final class PostgresWrites {
         call.setString(next++, mutation.condition());
         call.setBoolean(next++, mutation.flag());
         call.setLong(next++, mutation.delta());
-        String[] names = mutation.names().stream().map(PostgresRows::name).toArray(String[]::new);
+        String[] names = names(mutation);
         call.setString(next++, names.length == 0 ? null : names[0]);
         call.setArray(next, call.getConnection().createArrayOf("text", names));
     }
@@ -135,5 +184,14 @@ final class PostgresWrites {
                 .orElseThrow(() -> new SQLException(
                         "the store refused what its rules allow: " + effective + " at epoch " + epoch, "XX000"));
         return new WriteOutcome.Refused(refusal);
+    }
+
+    private static UUID uuid(OperationId operation) {
+        return new UUID(operation.high(), operation.low());
+    }
+
+    /** Hexadecimal, so that a comma can be between them. */
+    private static String[] names(FlatMutation mutation) {
+        return mutation.names().stream().map(PostgresRows::name).toArray(String[]::new);
     }
 }

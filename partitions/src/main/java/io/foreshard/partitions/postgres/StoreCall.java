@@ -5,8 +5,14 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.StoreCommand;
+import io.foreshard.core.store.StoreCommand.InstallShadow;
+import io.foreshard.core.store.StoreCommand.Prepare;
+import io.foreshard.core.store.StoreCommand.Release;
 import io.foreshard.partitions.calls.BatchQueue;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What an executor asks about one item. Immutable.
@@ -31,6 +37,10 @@ record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command, 
         return command.map(given -> given.kind().isUrgent()).orElse(false);
     }
 
+    long itemLock() {
+        return ItemKeys.of(item).itemLock();
+    }
+
     /** The copy that goes along, if any does. */
     Optional<ItemSnapshot> snapshot() {
         return command.flatMap(StoreCommand::carried);
@@ -38,10 +48,6 @@ record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command, 
 
     Optional<ItemValue> value() {
         return snapshot().flatMap(ItemSnapshot::value);
-    }
-
-    long valueBytes() {
-        return value().map(ItemValue::size).orElse(0L);
     }
 
     /**
@@ -54,5 +60,48 @@ record StoreCall(DefaultRule rule, ItemId item, Optional<StoreCommand> command, 
 
     private boolean isLarge() {
         return snapshot().map(ItemSnapshot::bytes).orElse(0L) > BatchQueue.MAX_SHARED_BYTES;
+    }
+
+    /** Sets calls that have a command, as {@link PostgresStatements#EXECUTE} takes them. */
+    static void setCommands(Parameters set, List<StoreCall> calls, String self) throws SQLException {
+        List<StoreCommand> commands =
+                calls.stream().map(call -> call.command().orElseThrow()).toList();
+        List<Optional<ItemSnapshot>> copies =
+                calls.stream().map(StoreCall::snapshot).toList();
+        set.items(calls, StoreCall::item);
+        set.numbers(calls, StoreCall::itemLock);
+        set.numbers(calls, call -> ItemKeys.customerLock(call.item().customerId()));
+        set.numbers(calls, call -> call.rule().epoch());
+        set.texts(
+                calls,
+                call -> call.rule().homeOf(call.item().customerId()).partition().name());
+        set.texts(commands, command -> command.kind().name());
+        set.numbers(commands, command -> command.fence().epoch());
+        set.numbers(commands, command -> command.fence().claim());
+        set.texts(
+                commands,
+                command ->
+                        command instanceof Release release ? release.successor().name() : null);
+        set.numbers(commands, command -> command instanceof InstallShadow install ? install.asOfMillis() : 0L);
+        set.numbers(
+                commands,
+                command -> command instanceof Prepare prepare
+                        ? prepare.finalVersion()
+                        : command.carried().map(ItemSnapshot::version).orElse(0L));
+        set.values(calls, StoreCall::value);
+        set.numbers(calls, call -> call.value().map(ItemValue::size).orElse(0L));
+        set.numbers(
+                copies,
+                copy -> copy.map(ItemSnapshot::expiresAtMillis)
+                        .filter(OptionalLong::isPresent)
+                        .map(OptionalLong::getAsLong)
+                        .orElse(null));
+        set.texts(
+                copies,
+                copy -> copy.map(ItemSnapshot::operations)
+                        .map(PostgresRows::json)
+                        .orElse(null));
+        set.numbers(copies, copy -> copy.map(ItemSnapshot::operationsAfter).orElse(0L));
+        set.add(PostgresSchema.RULE_LOCK, self, calls.size() == 1);
     }
 }

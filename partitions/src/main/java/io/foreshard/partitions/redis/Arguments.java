@@ -1,5 +1,6 @@
 package io.foreshard.partitions.redis;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,6 +22,10 @@ final class Arguments {
 
     Arguments flag(boolean argument) {
         return text(argument ? "1" : "0");
+    }
+
+    Arguments item(ItemId item) {
+        return text(item.customerId()).text(item.itemId());
     }
 
     Arguments bytes(Bytes argument) {

@@ -9,6 +9,7 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore.Held;
+import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.PartitionStore.Located;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
@@ -24,10 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Reads the answers of the scripts, and judges by the rules what they show. Immutable. */
-final class RedisAnswers {
+record RedisAnswers(PartitionOptions options) {
 
     /** Columns of a row of the reading script. */
     private static final int HOME = 7;
@@ -43,12 +45,6 @@ final class RedisAnswers {
 
     /** Where the rows begin in the answer of the reading script; before it come time and rule. */
     private static final int FIRST_ROW = 3;
-
-    private final PartitionOptions options;
-
-    RedisAnswers(PartitionOptions options) {
-        this.options = options;
-    }
 
     /** Empty if the store goes by another rule. */
     Optional<WriteOutcome> outcome(RedisRows answer, DefaultRule known, ItemId item, long epoch) {
@@ -188,6 +184,16 @@ final class RedisAnswers {
                 fields.number(9));
     }
 
+    /** Key, role, version and size of each item, from this column on. */
+    static List<Listed> listed(RedisRows rows, int first, Function<String, ItemId> itemOfKey) {
+        List<Listed> listed = new ArrayList<>();
+        for (int i = first; i < rows.size(); i += 4) {
+            ItemId item = itemOfKey.apply(rows.text(i));
+            listed.add(new Listed(item, Role.valueOf(rows.text(i + 1)), rows.number(i + 2), rows.number(i + 3)));
+        }
+        return listed;
+    }
+
     private static long knownVersion(StoreCommand command) {
         return command instanceof StoreCommand.Freeze freeze ? freeze.knownVersion() : 0;
     }
@@ -198,7 +204,6 @@ final class RedisAnswers {
     }
 
     StoreException broken(String what) {
-        return new StoreException(
-                Code.BROKEN, "partition " + options.id() + " (" + options.address() + ") " + what, null);
+        return options.failure(Code.BROKEN, what, null);
     }
 }

@@ -92,8 +92,7 @@ final class RedisArguments {
 
     private static Arguments item(PartitionId self, DefaultRule rule, ItemId item) {
         return new Arguments()
-                .text(item.customerId())
-                .text(item.itemId())
+                .item(item)
                 .text(self.name())
                 .number(rule.epoch())
                 .text(rule.homeOf(item.customerId()).partition().name());

@@ -9,8 +9,9 @@ import io.foreshard.partitions.tls.TlsSockets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
 import redis.clients.jedis.Connection;
@@ -59,8 +60,8 @@ final class RedisConnections implements AutoCloseable {
                 .build();
     }
 
-    Object read(RedisScripts script, Arguments arguments) {
-        return run(new Call(script, arguments, true));
+    RedisRows read(RedisScripts script, Arguments arguments) {
+        return RedisRows.of(run(new Call(script, arguments, true)));
     }
 
     /** Work that may be repeated without harm, on a second connection if the first is dead. */
@@ -76,20 +77,7 @@ final class RedisConnections implements AutoCloseable {
     List<Object> writeAll(RedisScripts script, List<Arguments> arguments) {
         List<Call> calls =
                 arguments.stream().map(each -> new Call(script, each, false)).toList();
-        List<Object> answers;
-        try {
-            answers = pipeline(calls);
-        } catch (JedisException first) {
-            if (!RedisFailures.isDeadConnection(first)) {
-                throw RedisFailures.of(options, false, first);
-            }
-            client.getPool().clear();
-            try {
-                answers = pipeline(calls);
-            } catch (JedisException second) {
-                throw afterTwo(calls.get(0), RedisFailures.of(options, false, second));
-            }
-        }
+        List<Object> answers = withSecondAttempt(false, () -> pipeline(calls));
         List<Object> result = new ArrayList<>(answers.size());
         for (int i = 0; i < answers.size(); i++) {
             result.add(answerOrFailure(calls.get(i), answers.get(i)));
@@ -114,7 +102,7 @@ final class RedisConnections implements AutoCloseable {
      * @param reads whether it has no effect
      * @param urgent whether clients may be waiting for it
      */
-    CompletableFuture<Object> shared(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
+    CompletableFuture<RedisRows> shared(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
         Call call = new Call(script, arguments, reads);
         return shared.call(call, urgent)
                 .exceptionallyCompose(failure -> failure instanceof JedisException first
@@ -127,7 +115,8 @@ final class RedisConnections implements AutoCloseable {
                     return answer instanceof JedisDataException refused
                             ? CompletableFuture.failedFuture(RedisFailures.of(options, reads, refused))
                             : CompletableFuture.completedFuture(answer);
-                });
+                })
+                .thenApply(RedisRows::of);
     }
 
     private CompletableFuture<Object> afterFailure(JedisException first, Call call, boolean urgent) {
@@ -136,30 +125,18 @@ final class RedisConnections implements AutoCloseable {
         }
         return single.call(call, urgent)
                 .exceptionallyCompose(second -> CompletableFuture.failedFuture(
-                        second instanceof StoreException failure ? afterTwo(call, failure) : second));
+                        second instanceof StoreException failure ? afterTwo(call.reads(), failure) : second));
     }
 
     /** A script alone, with arguments or an answer of any size. */
-    CompletableFuture<Object> single(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
-        return single.call(new Call(script, arguments, reads), urgent);
+    CompletableFuture<RedisRows> single(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
+        return single.call(new Call(script, arguments, reads), urgent).thenApply(RedisRows::of);
     }
 
-    /**
-     * As {@link RedisRequirements#check}.
-     *
-     * @throws StoreException BROKEN if the server cannot hold a partition
-     */
-    List<String> warnings() {
+    /** Commands that have no effect, without a script. */
+    <T> T ask(Function<RedisClient, T> commands) {
         try {
-            return RedisRequirements.check(options, client);
-        } catch (JedisException e) {
-            throw RedisFailures.of(options, true, e);
-        }
-    }
-
-    Map<String, String> hash(String key) {
-        try {
-            return client.hgetAll(key);
+            return commands.apply(client);
         } catch (JedisException e) {
             throw RedisFailures.of(options, true, e);
         }
@@ -173,27 +150,29 @@ final class RedisConnections implements AutoCloseable {
     }
 
     private Object run(Call call) {
+        return withSecondAttempt(call.reads(), () -> once(call.script(), call.arguments()));
+    }
+
+    private <T> T withSecondAttempt(boolean reads, Supplier<T> work) {
         try {
-            return once(call.script(), call.arguments());
+            return work.get();
         } catch (JedisException first) {
             if (!RedisFailures.isDeadConnection(first)) {
-                throw RedisFailures.of(options, call.reads(), first);
+                throw RedisFailures.of(options, reads, first);
             }
         }
         // The server went away meanwhile: what idles in the pool is as dead as this one was.
         client.getPool().clear();
         try {
-            return once(call.script(), call.arguments());
+            return work.get();
         } catch (JedisException second) {
-            throw afterTwo(call, RedisFailures.of(options, call.reads(), second));
+            throw afterTwo(reads, RedisFailures.of(options, reads, second));
         }
     }
 
     /** Of two attempts the first may have got through. */
-    private static StoreException afterTwo(Call call, StoreException second) {
-        return call.reads()
-                ? second
-                : new StoreException(Code.OUTCOME_UNKNOWN, String.valueOf(second.getMessage()), second);
+    private static StoreException afterTwo(boolean reads, StoreException second) {
+        return reads ? second : new StoreException(Code.OUTCOME_UNKNOWN, String.valueOf(second.getMessage()), second);
     }
 
     private Object once(RedisScripts script, Arguments arguments) {

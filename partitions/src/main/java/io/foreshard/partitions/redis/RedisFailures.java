@@ -1,5 +1,6 @@
 package io.foreshard.partitions.redis;
 
+import com.google.common.base.Throwables;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
@@ -61,19 +62,11 @@ final class RedisFailures {
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream().anyMatch(type::isInstance);
     }
 
     private static StoreException exception(Code code, PartitionOptions options, String what, Throwable failure) {
-        return new StoreException(
-                code,
-                "partition " + options.id() + " (" + options.address() + ") " + what + ": " + reason(failure),
-                failure);
+        return options.failure(code, what + ": " + reason(failure), failure);
     }
 
     /** What the driver reports, and what caused it. */

@@ -11,7 +11,6 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
-import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreClock;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -46,6 +45,9 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     private static final long ANY_SIZE = Long.MAX_VALUE;
 
+    /** The cursor with which a {@code SCAN} begins, and which it answers at its end. */
+    private static final String SCAN_BOUND = "0";
+
     /** Operations forgotten by one script of a trim. */
     private static final int TRIM_BATCH = 2_000;
 
@@ -61,9 +63,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.connections = new RedisConnections(options);
         this.answers = new RedisAnswers(options);
         this.rule = new KnownRule(
-                options,
-                () -> answers.rule(RedisRows.of(connections.read(
-                        RedisScripts.READ, new Arguments().text("").number(0).number(ANY_SIZE)))));
+                options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
     }
 
     @Override
@@ -182,12 +182,9 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         Arguments arguments = RedisArguments.execute(id(), known, item, command, BatchQueue.MAX_SHARED_BYTES);
         return connections
                 .shared(RedisScripts.EXECUTE, arguments, false, urgent)
-                .thenCompose(given -> {
-                    RedisRows answer = RedisRows.of(given);
-                    return RedisAnswers.lacksCopy(answer, command)
-                            ? executeAlone(known, item, command, urgent)
-                            : CompletableFuture.completedFuture(answers.outcome(answer, command));
-                });
+                .thenCompose(answer -> RedisAnswers.lacksCopy(answer, command)
+                        ? executeAlone(known, item, command, urgent)
+                        : CompletableFuture.completedFuture(answers.outcome(answer, command)));
     }
 
     private CompletableFuture<Optional<CommandOutcome>> executeAlone(
@@ -195,7 +192,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         Arguments arguments = RedisArguments.execute(id(), known, item, command, ANY_SIZE);
         return connections
                 .single(RedisScripts.EXECUTE, arguments, false, urgent)
-                .thenApply(answer -> answers.outcome(RedisRows.of(answer), command));
+                .thenApply(answer -> answers.outcome(answer, command));
     }
 
     private static boolean isSmall(StoreCommand command) {
@@ -208,11 +205,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var unused = rule.get();
-        Arguments arguments = new Arguments().text("").number(0).number(ANY_SIZE);
-        items.forEach(located ->
-                arguments.text(located.item().customerId()).text(located.item().itemId()));
+        Arguments arguments = reading("", 0, ANY_SIZE);
+        items.forEach(located -> arguments.item(located.item()));
         long sentNanos = System.nanoTime();
-        RedisRows rows = RedisRows.of(connections.read(RedisScripts.READ, arguments));
+        RedisRows rows = connections.read(RedisScripts.READ, arguments);
         clock.answered(rows.number(0), sentNanos, System.nanoTime());
         List<ReadOutcome> outcomes = new ArrayList<>(items.size());
         for (Located located : items) {
@@ -223,16 +219,16 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public ReadOutcome readShadow(ItemId item) {
-        return RedisAnswers.shadow(
-                RedisRows.of(connections.write(RedisScripts.READ, reading("SHADOW", 0, ANY_SIZE, item))));
+        return RedisAnswers.shadow(RedisRows.of(connections.write(
+                RedisScripts.READ, reading("SHADOW", 0, ANY_SIZE).item(item))));
     }
 
     @Override
     public CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter) {
-        Arguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES, item);
+        Arguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES)
+                .item(item);
         long sentNanos = System.nanoTime();
-        return connections.shared(RedisScripts.READ, small, true, false).thenCompose(given -> {
-            RedisRows rows = RedisRows.of(given);
+        return connections.shared(RedisScripts.READ, small, true, false).thenCompose(rows -> {
             clock.answered(rows.number(0), sentNanos, System.nanoTime());
             return answers.held(rows, item, operationsAfter)
                     .map(CompletableFuture::completedFuture)
@@ -241,10 +237,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     }
 
     private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {
+        Arguments large = reading("OPERATIONS", operationsAfter, ANY_SIZE).item(item);
         return connections
-                .single(RedisScripts.READ, reading("OPERATIONS", operationsAfter, ANY_SIZE, item), true, false)
-                .thenApply(answer -> answers.held(RedisRows.of(answer), item, operationsAfter)
-                        .orElseThrow());
+                .single(RedisScripts.READ, large, true, false)
+                .thenApply(answer -> answers.held(answer, item, operationsAfter).orElseThrow());
     }
 
     @Override
@@ -259,36 +255,32 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public List<Listed> list(String customerId, Optional<String> afterItemId, int limit) {
         PartitionStore.requirePage(limit);
-        RedisRows rows = RedisRows.of(connections.read(
-                RedisScripts.LIST,
-                new Arguments().text(customerId).text(afterItemId.orElse("")).number(limit)));
-        List<Listed> listed = new ArrayList<>();
-        for (int i = 0; i < rows.size(); i += 4) {
-            ItemId item = new ItemId(customerId, rows.text(i));
-            listed.add(new Listed(item, Role.valueOf(rows.text(i + 1)), rows.number(i + 2), rows.number(i + 3)));
-        }
-        return listed;
+        Arguments page =
+                new Arguments().text(customerId).text(afterItemId.orElse("")).number(limit);
+        return RedisAnswers.listed(connections.read(RedisScripts.LIST, page), 0, key -> new ItemId(customerId, key));
     }
 
     @Override
     public ItemPage listAll(String cursor, int limit) {
         PartitionStore.requirePage(limit);
-        return RedisListing.page(connections, cursor, limit);
+        String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
+        RedisRows rows = connections.read(
+                RedisScripts.LIST_ALL, new Arguments().text(from).number(limit));
+        String next = rows.text(0).equals(SCAN_BOUND) ? ItemPage.END : rows.text(0);
+        return new ItemPage(RedisAnswers.listed(rows, 1, ItemId::parse), next);
     }
 
     @Override
     public ChangeLogPage changesSince(long sequence, int limit) {
         PartitionStore.requirePage(limit);
-        RedisRows answer = RedisRows.of(connections.read(
-                RedisScripts.CHANGES,
-                new Arguments().number(Math.max(0, sequence)).number(limit + 1L)));
-        return RedisAnswers.page(answer, sequence, limit);
+        Arguments page = new Arguments().number(Math.max(0, sequence)).number(limit + 1L);
+        return RedisAnswers.page(connections.read(RedisScripts.CHANGES, page), sequence, limit);
     }
 
     @Override
     public long endOfChangeLog() {
         Arguments noEntries = new Arguments().number(Long.MAX_VALUE).number(1);
-        return RedisRows.of(connections.read(RedisScripts.CHANGES, noEntries)).number(1) + 1;
+        return connections.read(RedisScripts.CHANGES, noEntries).number(1) + 1;
     }
 
     @Override
@@ -309,7 +301,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         if (rule.isKnown()) { // a command may ask a store that it does not initialize
             readClock();
         }
-        Map<String, String> counters = connections.hash("fs:size");
+        Map<String, String> counters = connections.ask(client -> client.hgetAll("fs:size"));
         return new Size(
                 Long.parseLong(counters.getOrDefault("items", "0")),
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
@@ -317,7 +309,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public List<String> warnings() {
-        return connections.warnings();
+        return connections.ask(client -> RedisRequirements.check(options, client));
     }
 
     /** Every answer of the reading script shows it. */
@@ -335,12 +327,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         connections.close();
     }
 
-    private static Arguments reading(String mode, long operationsAfter, long most, ItemId item) {
-        return new Arguments()
-                .text(mode)
-                .number(operationsAfter)
-                .number(most)
-                .text(item.customerId())
-                .text(item.itemId());
+    /** The items to be read follow. */
+    private static Arguments reading(String mode, long operationsAfter, long most) {
+        return new Arguments().text(mode).number(operationsAfter).number(most);
     }
 }

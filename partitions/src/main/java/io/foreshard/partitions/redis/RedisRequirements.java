@@ -61,8 +61,7 @@ final class RedisRequirements {
     }
 
     private static StoreException refusal(PartitionOptions options, String what) {
-        return new StoreException(
-                Code.BROKEN, "partition " + options.id() + " (" + options.address() + ") " + what, null);
+        return options.failure(Code.BROKEN, what, null);
     }
 
     static boolean isCluster(Map<String, String> info) {
@@ -87,9 +86,9 @@ final class RedisRequirements {
     private static boolean addConfiguration(RedisClient client, Map<String, String> settings) {
         try {
             settings.putAll(client.configGet("*append*"));
-            settings.putAll(Map.of(
+            settings.put(
                     "maxmemory_policy",
-                    client.configGet("maxmemory-policy").getOrDefault("maxmemory-policy", "noeviction")));
+                    client.configGet("maxmemory-policy").getOrDefault("maxmemory-policy", "noeviction"));
             return true;
         } catch (JedisDataException notAllowed) {
             LOG.debug("CONFIG is not allowed", notAllowed);

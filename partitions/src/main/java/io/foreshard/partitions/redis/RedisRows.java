@@ -15,7 +15,6 @@ import io.foreshard.core.store.Role;
 import io.foreshard.partitions.codec.FlatReply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -116,18 +115,9 @@ record RedisRows(List<?> columns) {
     }
 
     private static AppliedOperation unpack(String id, Bytes packed) {
-        byte[] content = packed.array();
-        String[] parts = new String[OPERATION_PARTS - 1];
-        int start = 0;
-        for (int part = 0; part < parts.length; part++) {
-            int end = start;
-            while (content[end] != '|') {
-                end++;
-            }
-            parts[part] = new String(content, start, end - start, StandardCharsets.US_ASCII);
-            start = end + 1;
-        }
-        Bytes text = Bytes.wrap(Arrays.copyOfRange(content, start, content.length));
+        // One character for each byte: the text may be any bytes.
+        String[] parts = new String(packed.array(), StandardCharsets.ISO_8859_1).split("\\|", OPERATION_PARTS);
+        Bytes text = Bytes.wrap(parts[4].getBytes(StandardCharsets.ISO_8859_1));
         FlatReply reply = new FlatReply(parts[2], Long.parseLong(parts[3]), text);
         return new AppliedOperation(
                 OperationId.parse(id), Long.parseLong(parts[0]), Long.parseLong(parts[1]), reply.reply());

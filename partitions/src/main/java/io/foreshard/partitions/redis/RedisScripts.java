@@ -1,7 +1,7 @@
 package io.foreshard.partitions.redis;
 
+import com.google.common.io.Resources;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,7 +21,6 @@ enum RedisScripts {
     CHANGES("changes"),
     TRIM("trim");
 
-    private final String name;
     private final String source;
     private final String digest;
 
@@ -31,7 +30,6 @@ enum RedisScripts {
 
     /** @param functions that it calls, besides those that all scripts share */
     RedisScripts(String name, String functions) {
-        this.name = name;
         this.source = resource("prelude.lua") + functions + resource(name + ".lua");
         this.digest = sha1(source);
     }
@@ -44,18 +42,9 @@ enum RedisScripts {
         return digest.getBytes(StandardCharsets.US_ASCII);
     }
 
-    @Override
-    public String toString() {
-        return name;
-    }
-
     private static String resource(String file) {
-        String path = "/io/foreshard/partitions/redis/" + file;
-        try (InputStream script = RedisScripts.class.getResourceAsStream(path)) {
-            if (script == null) {
-                throw new IllegalStateException("the class path lacks " + path);
-            }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            return Resources.toString(Resources.getResource(RedisScripts.class, file), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -14,10 +14,6 @@ public record Violation(OperatorPolicy policy, ItemId item, PartitionId at, Role
 
     /** Whether the item has its home there, so that it has to be migrated. */
     public boolean isHome() {
-        return isHome(role);
-    }
-
-    private static boolean isHome(Role role) {
         return switch (role) {
             case INHERIT, OWNER, FROZEN, PREPARED -> true;
             case SHADOW, RELEASED -> false;

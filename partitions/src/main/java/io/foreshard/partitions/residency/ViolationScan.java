@@ -51,19 +51,15 @@ public final class ViolationScan {
 
         /** The same in words. */
         public String of(String policy) {
-            return violations() == 0
-                    ? String.format(
-                            Locale.ROOT,
-                            "policy %s: all %,d items are where it allows them",
-                            VisibleText.of(policy),
-                            items)
+            String found = violations() == 0
+                    ? String.format(Locale.ROOT, "all %,d items are where it allows them", items)
                     : String.format(
                             Locale.ROOT,
-                            "policy %s: %,d of %,d items and %,d copies are where it forbids them",
-                            VisibleText.of(policy),
+                            "%,d of %,d items and %,d copies are where it forbids them",
                             homes,
                             items,
                             copies);
+            return "policy " + VisibleText.of(policy) + ": " + found;
         }
 
         private Count plus(Count more) {

@@ -1,0 +1,60 @@
+package io.foreshard.partitions.postgres;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs SQL with parameters. */
+final class Statements {
+
+    /** Reads the current row. */
+    interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    private Statements() {}
+
+    static void run(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** @return how many rows it changed, if it is no query */
+    static long call(Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, arguments).execute();
+            return statement.getUpdateCount();
+        }
+    }
+
+    static <T> List<T> list(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
+            throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(sql);
+                ResultSet row = bind(query, arguments).executeQuery()) {
+            List<T> all = new ArrayList<>();
+            while (row.next()) {
+                all.add(reader.read(row));
+            }
+            return all;
+        }
+    }
+
+    /** Of a query that always has one row. */
+    static <T> T one(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
+            throws SQLException {
+        return list(connection, sql, reader, arguments).get(0);
+    }
+
+    static PreparedStatement bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        return statement;
+    }
+}
