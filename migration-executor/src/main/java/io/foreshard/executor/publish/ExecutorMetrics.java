@@ -11,9 +11,9 @@ import io.foreshard.executor.run.Recovery;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.etcd.OperatorControls;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -23,7 +23,6 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -32,6 +31,7 @@ import java.util.function.ToIntFunction;
 /** Counts and times of one executor. Thread-safe; no customer or item in a label. */
 public final class ExecutorMetrics {
 
+    private static final String PREFIX = "foreshard.executor.";
     private static final Duration[] PAUSES = {
         Duration.ofMillis(1),
         Duration.ofMillis(5),
@@ -42,15 +42,17 @@ public final class ExecutorMetrics {
         Duration.ofSeconds(10)
     };
 
-    private final PrometheusMeterRegistry registry = registry();
-    private final Timer pauses = Timer.builder("foreshard.executor.pause")
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Timer pauses = Timer.builder(PREFIX + "pause")
+            .description("How long writes of an item were frozen")
             .serviceLevelObjectives(PAUSES)
             .register(registry);
 
-    private final MultiGauge violations =
-            MultiGauge.builder("foreshard.executor.policy.violations").register(registry);
+    private final MultiGauge violations = MultiGauge.builder(PREFIX + "policy.violations")
+            .description("Items and copies that are where a placement policy forbids them")
+            .register(registry);
 
-    private final Counter copiedBytes = registry.counter("foreshard.executor.copied.bytes");
+    private final Counter copiedBytes = counter("copied.bytes", "Bytes copied by migrations that were committed");
     private final Map<String, Counter> transitions = new ConcurrentHashMap<>();
 
     public ExecutorMetrics() {
@@ -59,60 +61,48 @@ public final class ExecutorMetrics {
         new ProcessorMetrics().bindTo(registry);
     }
 
-    private static PrometheusMeterRegistry registry() {
-        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        registry.config().meterFilter(new MetricTexts());
-        return registry;
-    }
-
     /** Shows what a runner has in work. */
     public void watch(MigrationRunner runner) {
-        registry.gauge(
-                "foreshard.executor.migrations", runner, all -> all.list().size());
-        registry.gauge("foreshard.executor.cooling", runner, MigrationRunner::cooling);
-        registry.gauge("foreshard.executor.resting", runner, MigrationRunner::resting);
-        registry.gauge("foreshard.executor.frozen", runner, MigrationRunner::frozen);
-        registry.gauge("foreshard.executor.free", runner, MigrationRunner::free);
-        registry.gauge(
-                "foreshard.executor.longest.in.state.seconds",
-                runner,
-                all -> all.longestInState().toMillis() / 1e3);
+        gauge(
+                "migrations",
+                "Migrations in the hands of this executor",
+                () -> runner.list().size());
+        gauge("cooling", "Migrations that are over and keep the old copy for the cooldown", runner::cooling);
+        gauge("resting", "Migrations that wait for demand, or for the end of their cooldown", runner::resting);
+        gauge("frozen", "Items whose writes wait for the end of a migration", runner::frozen);
+        gauge("free", "Migrations that could be started now", runner::free);
+        gauge(
+                "longest.in.state.seconds",
+                "How long the slowest migration has been in its state",
+                () -> runner.longestInState().toMillis() / 1e3);
     }
 
     /** Shows how many pauses, holds and drains operators have set. */
     public void watch(Supplier<OperatorControls> controls) {
-        watch(
-                controls,
+        Map<String, ToIntFunction<OperatorControls>> counts = Map.of(
                 "pause",
                 now -> (now.allPaused() ? 1 : 0)
                         + now.regions().size()
-                        + now.items().size());
-        watch(controls, "hold", now -> now.held().size());
-        watch(controls, "drain", now -> now.draining().size());
-    }
-
-    private void watch(Supplier<OperatorControls> controls, String kind, ToIntFunction<OperatorControls> count) {
-        Gauge.builder("foreshard.executor.controls", () -> count.applyAsInt(controls.get()))
-                .tag("kind", kind)
-                .register(registry);
+                        + now.items().size(),
+                "hold",
+                now -> now.held().size(),
+                "drain",
+                now -> now.draining().size());
+        String text = "Pauses, holds and drains that operators have set";
+        counts.forEach((kind, count) -> gauge("controls", text, () -> count.applyAsInt(controls.get()), "kind", kind));
     }
 
     /** Shows what holds migrations back: how often each limit did, and the copies per second that go into each partition, +Inf if none are held back. */
     public void watch(Limits limits, Collection<PartitionId> partitions) {
         for (Limit limit : Limit.values()) {
-            registry.more()
-                    .counter(
-                            "foreshard.executor.held",
-                            List.of(Tag.of("limit", limit.label())),
-                            limits,
-                            all -> all.holds(limit));
+            FunctionCounter.builder(PREFIX + "held", limits, all -> all.holds(limit))
+                    .description("How often a limit has held a migration back")
+                    .tag("limit", limit.label())
+                    .register(registry);
         }
+        String text = "New copies per second into a partition; +Inf if none are held back";
         for (PartitionId partition : partitions) {
-            registry.gauge(
-                    "foreshard.executor.copies.allowed",
-                    List.of(Tag.of("partition", partition.name())),
-                    limits,
-                    all -> all.copiesPerSecond(partition));
+            gauge("copies.allowed", text, () -> limits.copiesPerSecond(partition), "partition", partition.name());
         }
     }
 
@@ -127,37 +117,36 @@ public final class ExecutorMetrics {
 
     /** Shows how many migrations are left alone because this release cannot read their records. */
     public void watch(Recovery recovery) {
-        registry.gauge("foreshard.executor.unreadable.records", recovery, Recovery::unreadableRecords);
+        gauge(
+                "unreadable.records",
+                "Migrations whose records a newer release has written",
+                recovery::unreadableRecords);
     }
 
     /** Shows by how much this process's clock is ahead of those of the partitions. */
     public void watch(ClockWatch clocks, Collection<PartitionId> partitions) {
         for (PartitionId partition : partitions) {
-            registry.gauge(
-                    "foreshard.clock.skew.seconds",
-                    List.of(Tag.of("partition", partition.name())),
-                    clocks,
-                    all -> all.skewSeconds(partition));
+            Gauge.builder("foreshard.clock.skew.seconds", () -> clocks.skewSeconds(partition))
+                    .tag("partition", partition.name())
+                    .register(registry);
         }
     }
 
     /** Shows what waits for Kafka. */
     public void watch(Outbox outbox) {
-        registry.gauge("foreshard.executor.outbox.depth", outbox, Outbox::depth);
-        registry.more().counter("foreshard.executor.outbox.failed", List.of(), outbox, Outbox::failed);
+        gauge("outbox.depth", "Records that wait for Kafka", outbox::depth);
+        FunctionCounter.builder(PREFIX + "outbox.failed", outbox, Outbox::failed)
+                .description("Records that Kafka did not take")
+                .register(registry);
     }
 
     void transition(Migration migration, Transition transition) {
         String to = transition.to().map(Enum::name).orElse("LET_GO");
+        String cause = transition.cause().name();
         transitions
                 .computeIfAbsent(
-                        to + "/" + transition.cause(),
-                        key -> registry.counter(
-                                "foreshard.executor.transitions",
-                                "to",
-                                to,
-                                "cause",
-                                transition.cause().name()))
+                        to + "/" + cause,
+                        key -> counter("transitions", "State changes of migrations", "to", to, "cause", cause))
                 .increment();
         if (transition.to().filter(MigrationState.COMMITTED::equals).isPresent()) {
             transition.pause().ifPresent(pauses::record);
@@ -166,16 +155,25 @@ public final class ExecutorMetrics {
     }
 
     void refused(String cause) {
-        registry.counter("foreshard.executor.refusals", "cause", cause).increment();
+        counter("refusals", "Requests that were refused", "cause", cause).increment();
     }
 
     /** A record that could not be read. */
     public void deadLetter(String reason) {
-        registry.counter("foreshard.executor.dead.letters", "reason", reason).increment();
+        counter("dead.letters", "Requests that could not be read", "reason", reason)
+                .increment();
     }
 
     /** In the text format of Prometheus. */
     public String scrape() {
         return registry.scrape();
+    }
+
+    private void gauge(String name, String text, Supplier<Number> value, String... tags) {
+        Gauge.builder(PREFIX + name, value).description(text).tags(tags).register(registry);
+    }
+
+    private Counter counter(String name, String text, String... tags) {
+        return Counter.builder(PREFIX + name).description(text).tags(tags).register(registry);
     }
 }
