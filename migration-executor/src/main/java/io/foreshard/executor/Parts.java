@@ -13,18 +13,32 @@ import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.RunSettings;
 import io.foreshard.executor.run.Stores;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
+import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.LockClaims;
+import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.partitions.etcd.OperatorControls;
+import io.foreshard.partitions.etcd.SessionLease;
+import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.Resources;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The parts of one executor that exist from its start, whether or not the servers behind them can be reached. */
 final class Parts {
+
+    private static final Duration MAX_MARGIN = Duration.ofSeconds(2);
+    private static final Duration MAX_CONNECT = Duration.ofSeconds(3);
+    private static final Duration SOCKET_GRACE = Duration.ofSeconds(3);
 
     final ForeshardConfiguration configuration;
     final String id;
@@ -61,11 +75,11 @@ final class Parts {
                 id + "." + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x100000, 0x1000000));
         this.kafka = configuration.kafka().clientProperties(region);
         this.etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
-        this.plane = Foundations.controlPlane(etcd, configuration.executor(), id);
+        this.plane = controlPlane();
         this.outbox = resources.add(new Outbox(configuration.kafka(), kafka));
         this.reporter =
                 new MigrationReporter(new MigrationEvents(id, configuration.timeScale()), outbox, metrics, clock);
-        this.stores = resources.add(new Stores(Foundations.stores(configuration, region), () -> rule, clock));
+        this.stores = resources.add(new Stores(openStores(), () -> rule, clock));
         resources.add(plane.lease());
         RunSettings settings = RunSettings.of(configuration, incarnation, region);
         this.limits = new Limits(settings, () -> controls, () -> executors);
@@ -80,5 +94,23 @@ final class Parts {
                 clock,
                 (partition, ahead, agree) -> {});
         metrics.watch(clocks, stores.byPartition().keySet());
+    }
+
+    private ControlPlane controlPlane() {
+        Duration ttl = Duration.ofSeconds(
+                Math.max(1, configuration.executor().leaseTimeToLive().toSeconds()));
+        Duration quarter = ttl.dividedBy(4);
+        SessionLease lease = new SessionLease(etcd, ttl, quarter.compareTo(MAX_MARGIN) < 0 ? quarter : MAX_MARGIN);
+        return new ControlPlane(new MigrationRecords(etcd), new LockClaims(etcd, lease, id), lease, new ShardMap(etcd));
+    }
+
+    private List<AsyncPartitionStore> openStores() {
+        Duration step = configuration.executor().stepTimeout();
+        Duration connect = step.compareTo(MAX_CONNECT) < 0 ? step : MAX_CONNECT;
+        var timeouts = new PartitionOptions.Timeouts(connect, step, step.plus(SOCKET_GRACE));
+        return configuration.partitions().values().stream()
+                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
+                .map(options -> PartitionStores.open(options.withTimeouts(timeouts)))
+                .toList();
     }
 }

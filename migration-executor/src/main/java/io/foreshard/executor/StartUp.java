@@ -1,10 +1,14 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.core.placement.AllowedHomes;
+import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.executor.intake.RequestIntake;
 import io.foreshard.executor.publish.DeadLetters;
 import io.foreshard.executor.publish.ShardMapPublisher;
 import io.foreshard.executor.publish.StatusPublisher;
+import io.foreshard.executor.residency.PolicyEnforcer;
+import io.foreshard.executor.run.PolicyCompliance;
 import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.etcd.ControlKeys;
@@ -13,9 +17,11 @@ import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.SchemaDirectory;
+import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicFollower;
 import java.time.Duration;
@@ -26,45 +32,56 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings an executor to work: first etcd, then recovery, then Kafka and the requests; each is waited for. One thread. */
-final class StartUp implements Runnable {
+/** Brings an executor to work: first etcd, then recovery, then Kafka and the requests; each is waited for. One thread runs it; any may ask or stop it. */
+final class StartUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartUp.class);
     private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RULE_EVERY = Duration.ofSeconds(5);
     private static final Duration CANCEL_EVERY = Duration.ofMillis(250);
+    private static final Duration COMPLY_EVERY = Duration.ofSeconds(1);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+    private static final Duration INTAKE_END = Duration.ofSeconds(3);
     private static final String PUBLISHER = "shard-map-publisher";
 
     private final Parts parts;
     private final Resources resources;
-    private final Stoppable stoppable;
-    private final String address;
     private volatile @Nullable PoliciesInForce policiesOrNull;
+    private volatile Optional<Set<OperatorPolicy>> allPolicies = Optional.empty();
+    private volatile Optional<Recovery> recovery = Optional.empty();
+    private volatile @Nullable RunningIntake running;
 
-    /** What has to stop first when the executor stops. */
-    interface Stoppable {
-        void started(Recovery recovery);
+    private record RunningIntake(RequestIntake intake, Thread thread) {}
 
-        void started(RequestIntake intake, Thread thread);
+    StartUp(Parts parts, Resources resources) {
+        this.parts = parts;
+        this.resources = resources;
+    }
+
+    boolean isDone() {
+        return running != null;
+    }
+
+    /** Ends takeovers and the intake, as far as they have begun: these have to stop first when the executor stops. */
+    void stopTakingWork() throws InterruptedException {
+        recovery.ifPresent(Recovery::close);
+        RunningIntake taking = running;
+        if (taking != null) {
+            taking.intake().stop();
+            taking.thread().join(INTAKE_END.toMillis());
+        }
     }
 
     /** @param address of the HTTP API, for the list of members */
-    StartUp(Parts parts, Resources resources, Stoppable stoppable, String address) {
-        this.parts = parts;
-        this.resources = resources;
-        this.stoppable = stoppable;
-        this.address = address;
-    }
-
-    @Override
-    public void run() {
+    void run(String address) {
         try {
-            etcd();
+            etcd(address);
             kafka();
             LOG.info("executor {} in {} takes requests", parts.id, parts.region);
         } catch (InterruptedException e) {
@@ -72,25 +89,24 @@ final class StartUp implements Runnable {
         }
     }
 
-    private void etcd() throws InterruptedException {
-        parts.rule = Optional.of(Patience.await(
+    private void etcd(String address) throws InterruptedException {
+        parts.rule = Optional.of(await(
                 "the default rule in etcd (foreshard init writes it)",
                 () -> parts.plane.map().rule()));
-        Patience.await("a lease in etcd", () -> {
-            var unused = parts.plane.lease().start();
-        });
-        join(resources.add(new Membership(parts.etcd, this::share)));
+        await("a lease in etcd", () -> Optional.of(parts.plane.lease().start()));
+        join(address);
         resources.add(new ControlKeys(parts.etcd).watch(changed -> parts.controls = changed));
-        ScheduledExecutorService housekeeping =
-                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("executor-housekeeping"));
-        resources.add(housekeeping::shutdownNow);
+        ScheduledExecutorService housekeeping = timer("executor-housekeeping");
         every(housekeeping, RULE_EVERY, this::refreshRule);
         every(housekeeping, CANCEL_EVERY, parts.runner::cancelAsAsked);
         every(housekeeping, Stores.PROBE_EVERY, parts.clocks);
-        Recovery recovery = resources.add(new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies));
-        parts.metrics.watch(recovery);
-        stoppable.started(recovery);
-        publish(housekeeping);
+        recovery = Optional.of(resources.add(new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies)));
+        recovery.ifPresent(parts.metrics::watch);
+        Election election = new Election(parts.etcd, parts.plane.lease(), PUBLISHER, parts.id);
+        var status =
+                new StatusPublisher(parts.configuration, parts.stores, () -> parts.controls, election, parts.outbox);
+        every(housekeeping, Stores.PROBE_EVERY, status);
+        Thread unused = resources.thread(PUBLISHER, new ShardMapPublisher(parts.etcd, election, parts.outbox));
     }
 
     private boolean knowsPolicies() {
@@ -98,15 +114,13 @@ final class StartUp implements Runnable {
         return policies != null && policies.areKnown();
     }
 
-    private void share(Set<String> members) {
-        parts.executors = members.size() + (members.contains(parts.id) ? 0 : 1);
-    }
-
     /** Locks are held by name, and two executors of one name would share them: the other one has to be gone. */
-    private void join(Membership membership) throws InterruptedException {
+    private void join(String address) throws InterruptedException {
+        Membership membership = resources.add(new Membership(
+                parts.etcd, members -> parts.executors = members.size() + (members.contains(parts.id) ? 0 : 1)));
         boolean listed = membership.awaitListing(LISTING_TIMEOUT);
         LOG.debug("members listed: {}", listed);
-        boolean unused = Patience.await(
+        boolean unused = await(
                 "the end of an executor of the same name, " + parts.id
                         + " (if another one runs, give this one another --id)",
                 () -> isNameFree(membership) ? Optional.of(true) : Optional.empty());
@@ -118,15 +132,6 @@ final class StartUp implements Runnable {
     private boolean isNameFree(Membership membership) {
         var known = membership.current();
         return known.revision() > 0 && !known.inDoubt() && !known.values().containsKey(parts.id);
-    }
-
-    private void publish(ScheduledExecutorService housekeeping) {
-        Election election = new Election(parts.etcd, parts.plane.lease(), PUBLISHER, parts.id);
-        StatusPublisher status =
-                new StatusPublisher(parts.configuration, parts.stores, () -> parts.controls, election, parts.outbox);
-        every(housekeeping, Stores.PROBE_EVERY, status);
-        Thread unused =
-                resources.thread("shard-map-publisher", new ShardMapPublisher(parts.etcd, election, parts.outbox));
     }
 
     private void refreshRule() {
@@ -142,11 +147,13 @@ final class StartUp implements Runnable {
         while (!parts.outbox.awaitKafka(KAFKA_TIMEOUT)) {}
         SchemaDirectory directory = resources.add(new SchemaDirectory(parts.kafka, schemas, KAFKA_TIMEOUT));
         Set<String> registered =
-                Patience.await("the names of the policies", () -> Optional.of(new PolicyRegister(parts.etcd).names()));
-        Enforcement enforcement = new Enforcement(registered);
-        PoliciesInForce policies = enforcement.policies();
+                await("the names of the policies", () -> Optional.of(new PolicyRegister(parts.etcd).names()));
+        PoliciesInForce policies = new PoliciesInForce(registered, now -> allPolicies = Optional.of(Set.copyOf(now)));
         policiesOrNull = policies;
-        TopicFollower<PlacementPolicy> following = follower(policies, directory);
+        String topic = parts.configuration.kafka().name(Topic.PLACEMENT_POLICIES);
+        var subject = new TopicFollower.Subject<>(
+                parts.kafka, topic, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING);
+        var following = new TopicFollower<>(subject, directory, policies, InstantSource.system());
         Thread follower = resources.thread("policies", following, following::stop);
         DeadLetters deadLetters = new DeadLetters(parts.id, parts.outbox, parts.metrics);
         RequestIntake intake = new RequestIntake(
@@ -159,20 +166,63 @@ final class StartUp implements Runnable {
                         && policies.areKnown()
                         && parts.stores.areProbed()
                         && parts.plane.lease().isHeld());
-        enforcement.start(parts, resources, directory);
-        stoppable.started(intake, resources.thread("intake", intake, intake::stop));
+        enforce(policies, directory);
+        running = new RunningIntake(intake, resources.thread("intake", intake, intake::stop));
     }
 
-    private TopicFollower<PlacementPolicy> follower(PoliciesInForce policies, SchemaDirectory directory) {
-        TopicFollower.Subject<PlacementPolicy> subject = new TopicFollower.Subject<>(
+    /** Keeps this executor's migrations, and all items while it is elected, to the placement policies. */
+    private void enforce(PoliciesInForce policies, SchemaDirectory schemas) {
+        var compliance = new PolicyCompliance(new AllowedHomes(parts.configuration.toTopology()), policies::of);
+        every(timer("policy-compliance"), COMPLY_EVERY, () -> parts.runner.comply(compliance));
+        var uses = new PolicyEnforcer.Parts(
+                new Election(parts.etcd, parts.plane.lease(), PolicyEnforcer.ELECTION, parts.id),
+                parts.plane.map(),
+                new PolicyRegister(parts.etcd),
+                parts.stores,
+                parts.limits,
+                () -> parts.controls,
+                () -> parts.executors,
+                parts.outbox,
+                parts.metrics,
                 parts.kafka,
-                parts.configuration.kafka().name(Topic.PLACEMENT_POLICIES),
-                PlacementPolicy.class,
-                TopicFollower.FROM_THE_BEGINNING);
-        return new TopicFollower<>(subject, directory, policies, InstantSource.system());
+                schemas);
+        var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
+        Thread unused = resources.thread("policy-enforcer", new PolicyEnforcer(parts.configuration, inForce, uses));
+    }
+
+    private ScheduledExecutorService timer(String name) {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name));
+        resources.add(timer::shutdownNow);
+        return timer;
     }
 
     private static void every(ScheduledExecutorService timer, Duration interval, Runnable task) {
         var unused = timer.scheduleWithFixedDelay(task, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Tries until there is a value; logs the wait once, and its end.
+     *
+     * @param what for the message, e.g. {@code the default rule}
+     * @param attempt fails, or answers empty while there is none
+     */
+    private static <T> T await(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
+        LimitedLog outage = LimitedLog.oncePerOutage(LOG);
+        while (true) {
+            String obstacle = "not yet";
+            try {
+                Optional<T> value = attempt.get();
+                if (value.isPresent()) {
+                    if (outage.recovered()) {
+                        LOG.info("{}: available, continuing", what);
+                    }
+                    return value.get();
+                }
+            } catch (ControlPlaneException | SchemaUnavailableException e) {
+                obstacle = String.valueOf(e.getMessage());
+            }
+            outage.warn("waiting for {}: {}", what, obstacle);
+            TimeUnit.NANOSECONDS.sleep(RETRY_PAUSE.toNanos());
+        }
     }
 }
