@@ -1,6 +1,5 @@
 package io.foreshard.executor.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,11 +19,7 @@ public final class MigrationsJson {
         ObjectNode root = MAPPER.createObjectNode().put("executor", executor);
         ArrayNode all = root.putArray("migrations");
         migrations.forEach(migration -> add(all.addObject(), migration, now));
-        try {
-            return MAPPER.writeValueAsString(root) + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of plain values was not written as JSON", e);
-        }
+        return root + "\n";
     }
 
     private static void add(ObjectNode node, Migration migration, Instant now) {

@@ -103,12 +103,8 @@ final class RequestQueue {
     private void received(TopicPartition partition, long offset, MigrationRequest request) {
         Optional<Refusal> refusal = rules.refusalOfForm(request);
         if (refusal.isPresent()) {
-            refuse(
-                    partition,
-                    offset,
-                    request,
-                    refusal.get().cause().name(),
-                    refusal.get().detail());
+            Refusal why = refusal.get();
+            settle(() -> parts.reporter().refused(request, why.cause().name(), why.detail()), partition, offset);
             return;
         }
         waiting.add(new IncomingRequest(
@@ -157,10 +153,7 @@ final class RequestQueue {
     /** Only those that are there now: an answer that fails immediately is taken next time. */
     private void takeResults() {
         for (int left = results.size(); left > 0; left--) {
-            Runnable result = results.poll();
-            if (result != null) {
-                result.run();
-            }
+            results.remove().run();
         }
     }
 
@@ -170,12 +163,7 @@ final class RequestQueue {
                 parts.limits()::isDraining,
                 partition -> parts.stores().status(partition).reachable());
         Optional<Refusal> refusal = rules.refusal(incoming.request(), incoming.item(), facts, now);
-        refusal.ifPresent(found -> refuse(
-                incoming.partition(),
-                incoming.offset(),
-                incoming.request(),
-                found.cause().name(),
-                found.detail()));
+        refusal.ifPresent(found -> refuse(incoming, found.cause().name(), found.detail()));
         return refusal.isPresent();
     }
 
@@ -194,20 +182,18 @@ final class RequestQueue {
                 if (incoming.isPatient() && result.isInProgress()) {
                     waiting.add(incoming.after(clock.instant().plus(AFTER_ANOTHER)));
                 } else {
-                    refuse(
-                            incoming.partition(),
-                            incoming.offset(),
-                            incoming.request(),
-                            result.cause(),
-                            result.detail());
+                    refuse(incoming, result.cause(), result.detail());
                 }
             }
             case LATER -> waiting.add(incoming.after(clock.instant().plus(AGAIN)));
         }
     }
 
-    private void refuse(TopicPartition partition, long offset, MigrationRequest request, String cause, String detail) {
-        settle(() -> parts.reporter().refused(request, cause, detail), partition, offset);
+    private void refuse(IncomingRequest incoming, String cause, String detail) {
+        settle(
+                () -> parts.reporter().refused(incoming.request(), cause, detail),
+                incoming.partition(),
+                incoming.offset());
     }
 
     /** The offset counts as done once the answer is in Kafka; an answer that did not get there is given again. */

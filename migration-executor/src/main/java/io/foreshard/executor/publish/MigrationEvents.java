@@ -36,7 +36,8 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setEpoch(migration.epoch())
                 .setMillisInState(transition.inState().toMillis())
                 .setBytes(transition.bytes())
-                .setPauseMicros(transition.pause().map(MigrationEvents::micros).orElse(0L))
+                .setPauseMicros(
+                        transition.pause().map(TimeUnit.MICROSECONDS::convert).orElse(0L))
                 .setRoundTrips(cost.roundTrips())
                 .setHeldBy(cost.heldBy().map(Limit::label).orElse(null))
                 .build();
@@ -99,9 +100,5 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
     private @Nullable Long eventMillis(Optional<Instant> clock) {
         return clock.map(instant -> timeScale.toEventTime(instant).toEpochMilli())
                 .orElse(null);
-    }
-
-    private static long micros(Duration pause) {
-        return TimeUnit.NANOSECONDS.toMicros(pause.toNanos());
     }
 }

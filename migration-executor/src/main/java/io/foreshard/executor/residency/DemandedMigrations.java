@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -51,7 +50,7 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
     private final ExecutorService lookUps =
             Executors.newFixedThreadPool(LOOK_UPS, DaemonThreads.named("policy-look-up"));
     private final Map<String, Instant> underWay = new ConcurrentHashMap<>();
-    private final Map<String, Long> failures = new TreeMap<>();
+    private final Map<String, Long> failures = new ConcurrentHashMap<>();
     private final AtomicLong elsewhere = new AtomicLong();
     private final CountDownLatch following = new CountDownLatch(1);
 
@@ -79,9 +78,7 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
 
     /** How many were not moved, by the reason. */
     Map<String, Long> failures() {
-        synchronized (failures) {
-            return Map.copyOf(failures);
-        }
+        return Map.copyOf(failures);
     }
 
     /** How many were not requested, since the map names another home. */
@@ -135,9 +132,7 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
 
     private void failed(String id, String why) {
         if (underWay.remove(id) != null) {
-            synchronized (failures) {
-                failures.merge(why, 1L, Long::sum);
-            }
+            failures.merge(why, 1L, Long::sum);
         }
     }
 

@@ -14,12 +14,8 @@ import java.util.TreeMap;
 /** What the log says of each policy: once when items are found where it forbids them, and once when there are none. For one thread. */
 final class ViolationLog {
 
-    private enum Seen {
-        VIOLATED,
-        OBSERVED
-    }
-
-    private final Map<OperatorPolicy, Seen> known = new HashMap<>();
+    /** Whether each was violated when it was last logged. */
+    private final Map<OperatorPolicy, Boolean> known = new HashMap<>();
 
     /** How much is left, by policy. A policy that may have more at a partition that did not answer is missing rather than clean. */
     static Map<String, Long> left(Collection<OperatorPolicy> policies, Findings found) {
@@ -39,16 +35,12 @@ final class ViolationLog {
     List<String> lines(Collection<OperatorPolicy> policies, Findings found) {
         known.keySet().retainAll(policies);
         List<String> lines = new ArrayList<>();
+        Map<String, Long> left = left(policies, found);
         for (OperatorPolicy policy : policies) {
-            if (ViolationScan.restricts(policy)) {
-                Count count = found.counts().getOrDefault(policy.id(), Count.NONE);
-                // A partition that did not answer may hold more.
-                boolean clean = count.violations() == 0 && found.unread().isEmpty();
-                if (count.violations() > 0 && known.put(policy, Seen.VIOLATED) != Seen.VIOLATED) {
-                    lines.add(count.of(policy.id()) + "; the items are migrated now");
-                } else if (clean && known.put(policy, Seen.OBSERVED) != Seen.OBSERVED) {
-                    lines.add(count.of(policy.id()));
-                }
+            Count count = found.counts().getOrDefault(policy.id(), Count.NONE);
+            Boolean violated = count.violations() > 0;
+            if (left.containsKey(policy.id()) && !violated.equals(known.put(policy, violated))) {
+                lines.add(count.of(policy.id()) + (violated ? "; the items are migrated now" : ""));
             }
         }
         return lines;

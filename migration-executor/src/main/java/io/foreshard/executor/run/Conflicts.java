@@ -11,17 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Judges a request for an item that has or had a migration. Thread-safe; nothing blocks. */
-final class Conflicts {
+record Conflicts(ControlPlane plane, MigrationObserver observer) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Conflicts.class);
-
-    private final ControlPlane plane;
-    private final MigrationObserver observer;
-
-    Conflicts(ControlPlane plane, MigrationObserver observer) {
-        this.plane = plane;
-        this.observer = observer;
-    }
 
     /** What an existing record means for a request. One in cooldown is removed if the request is its reverse. */
     CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {

@@ -13,7 +13,6 @@ import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.LockClaims;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import java.time.InstantSource;
 import java.util.Map;
@@ -22,21 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Performs effects, each once, and turns every failure into the answer that there was none. Thread-safe; nothing blocks. */
-final class Effects {
-
-    private final MigrationRecords records;
-    private final LockClaims claims;
-    private final Map<PartitionId, AsyncPartitionStore> stores;
-    private final Limits limits;
-    private final InstantSource clock;
-
-    Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores, Limits limits, InstantSource clock) {
-        this.records = plane.records();
-        this.claims = plane.claims();
-        this.stores = stores;
-        this.limits = limits;
-        this.clock = clock;
-    }
+record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores, Limits limits, InstantSource clock) {
 
     /**
      * Fails with defects only. What follows the answer must not block.
@@ -63,6 +48,7 @@ final class Effects {
     }
 
     private CompletableFuture<Answer> answer(Effect effect, long epoch, long ticket) {
+        MigrationRecords records = plane.records();
         if (effect instanceof Effect.Send send) {
             return execute(send).thenApply(outcome -> answer(outcome, ticket));
         }
@@ -76,7 +62,7 @@ final class Effects {
             return inspect(inspect, ticket);
         }
         if (effect instanceof Effect.CreateRecord create) {
-            return records.create(create.record(), claims).thenApply(creation -> answer(creation, ticket));
+            return records.create(create.record(), plane.claims()).thenApply(creation -> answer(creation, ticket));
         }
         if (effect instanceof Effect.PersistRecord persist) {
             return records.replace(persist.record(), epoch, persist.revision())
@@ -89,7 +75,7 @@ final class Effects {
             return cutOver(both, ticket);
         }
         if (effect instanceof Effect.RemoveRecord remove) {
-            return records.end(remove.item(), remove.revision(), claims)
+            return records.end(remove.item(), remove.revision(), plane.claims())
                     .thenApply(removal -> removal instanceof MigrationRecords.Removal.Conflict conflict
                             ? new Signal.Seen(ticket, conflict.current())
                             : new Signal.Removed(ticket));
@@ -153,7 +139,8 @@ final class Effects {
     }
 
     private CompletableFuture<Answer> commit(Effect.Commit effect, long ticket) {
-        return records.commit(effect.record(), effect.revision(), effect.newHome())
+        return plane.records()
+                .commit(effect.record(), effect.revision(), effect.newHome())
                 .thenApply(commit -> answer(commit, ticket));
     }
 

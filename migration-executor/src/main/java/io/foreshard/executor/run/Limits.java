@@ -13,15 +13,12 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.OperatorControls;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -41,7 +38,7 @@ public final class Limits {
     private final Supplier<OperatorControls> controls;
     private final IntSupplier executors;
     private final Map<PartitionId, CopyPace> copies = new ConcurrentHashMap<>();
-    private final Map<Limit, LongAdder> holds = new EnumMap<>(Limit.class);
+    private final Map<Limit, Long> holds = new ConcurrentHashMap<>();
     private final AtomicInteger frozen = new AtomicInteger();
     private volatile boolean stopping;
 
@@ -57,23 +54,16 @@ public final class Limits {
         this.settings = settings;
         this.controls = controls;
         this.executors = executors;
-        for (Limit limit : Limit.values()) {
-            holds.put(limit, new LongAdder());
-        }
     }
 
     /** How often a limit has held something back. */
     public long holds(Limit limit) {
-        return count(limit).sum();
+        return holds.getOrDefault(limit, 0L);
     }
 
     /** A request or a migration has to wait for this limit. */
     public void held(Limit by) {
-        count(by).increment();
-    }
-
-    private LongAdder count(Limit limit) {
-        return Objects.requireNonNull(holds.get(limit));
+        holds.merge(by, 1L, Long::sum);
     }
 
     /** Whether an operator wants nothing of this kind to begin or to freeze. */
@@ -147,20 +137,16 @@ public final class Limits {
 
     /** What a copy has to wait for, if anything; a frozen item never waits, but counts. */
     Optional<Hold> copyHold(Effect effect, Migration at) {
-        Optional<Effect.Send> copy = copy(effect);
-        if (copy.isEmpty()) {
+        Effect sent = effect instanceof Effect.CutOver both ? both.prepare() : effect;
+        if (!(sent instanceof Effect.Send copy) || copy.command().carried().isEmpty()) {
             return Optional.empty();
         }
-        CopyPace pace = pace(copy.get().partition());
+        CopyPace pace = pace(copy.partition());
+        ItemSnapshot carried = copy.command().carried().get();
         // Rows are counted while they travel.
-        long bytes = copy.get()
-                .command()
-                .carried()
-                .filter(sent -> !sent.isOfRows())
-                .map(ItemSnapshot::bytes)
-                .orElse(0L);
+        long bytes = carried.isOfRows() ? 0 : carried.bytes();
         Duration byBytes = pace.reserveBytes(bytes * sends(at), bytesPerSecond());
-        if (copy.get().command().kind() != StoreCommand.Kind.INSTALL_SHADOW) {
+        if (copy.command().kind() != StoreCommand.Kind.INSTALL_SHADOW) {
             return Optional.empty();
         }
         // A slower store delays new copies only, not the refreshing of those it has.
@@ -203,13 +189,6 @@ public final class Limits {
                 send.item(),
                 send.partition(),
                 new StoreCommand.InstallShadow(install.fence(), copy, install.asOfMillis())));
-    }
-
-    private static Optional<Effect.Send> copy(Effect effect) {
-        Effect sent = effect instanceof Effect.CutOver both ? both.prepare() : effect;
-        return sent instanceof Effect.Send send && send.command().carried().isPresent()
-                ? Optional.of(send)
-                : Optional.empty();
     }
 
     /** How often a copy counts: a small one will be followed by the final one, which then counts no more. */

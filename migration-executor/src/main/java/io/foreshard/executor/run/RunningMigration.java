@@ -92,9 +92,7 @@ final class RunningMigration {
 
     /** Whether it waits for nothing but time after the move, or cleans up behind it. */
     synchronized boolean isCooling() {
-        return migration != null
-                && migration.state().compareTo(MigrationState.COOLDOWN) >= 0
-                && migration.state().compareTo(MigrationState.DONE) <= 0;
+        return isBetween(MigrationState.COOLDOWN, MigrationState.DONE);
     }
 
     /** Whether it waits for demand or time only. */
@@ -108,12 +106,13 @@ final class RunningMigration {
 
     /** Whether its item refuses writes because of it, or the commit is not followed up yet. */
     synchronized boolean isCuttingOver() {
-        return frozen
-                || (migration != null && isBetween(migration, MigrationState.COMMITTED, MigrationState.RELEASING));
+        return frozen || isBetween(MigrationState.COMMITTED, MigrationState.RELEASING);
     }
 
-    private static boolean isBetween(Migration at, MigrationState first, MigrationState last) {
-        return at.state().compareTo(first) >= 0 && at.state().compareTo(last) <= 0;
+    private boolean isBetween(MigrationState first, MigrationState last) {
+        return migration != null
+                && migration.state().compareTo(first) >= 0
+                && migration.state().compareTo(last) <= 0;
     }
 
     /** Stops acting on it without a trace: another executor may continue it. */
@@ -192,15 +191,19 @@ final class RunningMigration {
             context.limits().froze();
             frozen = true;
         }
-        if (!unserved && frozen) {
-            frozen = false;
-            context.limits().thawed();
-        }
         if (at.state() == MigrationState.FROZEN && freezeDeadline == null) {
             freezeDeadline = context.after(context.settings().limits().maxFreeze(), this::endFreeze);
         }
         if (!unserved) {
-            freezeDeadline = cancelled(freezeDeadline);
+            countThawed();
+        }
+    }
+
+    private void countThawed() {
+        freezeDeadline = cancelled(freezeDeadline);
+        if (frozen) {
+            frozen = false;
+            context.limits().thawed();
         }
     }
 
@@ -258,11 +261,7 @@ final class RunningMigration {
     private void end(Migration last, Optional<Signal> by) {
         ended = true;
         wake = cancelled(wake);
-        freezeDeadline = cancelled(freezeDeadline);
-        if (frozen) {
-            frozen = false;
-            context.limits().thawed();
-        }
+        countThawed();
         life.onEnded(this, last, by);
     }
 

@@ -40,10 +40,6 @@ final class StoreKeeper implements Runnable {
         return store;
     }
 
-    boolean isInitialized() {
-        return initializedFor > 0;
-    }
-
     /** Whether it is initialized, or failed to be once. */
     boolean isTried() {
         return tried;
@@ -57,7 +53,7 @@ final class StoreKeeper implements Runnable {
     public void run() {
         try {
             rule.get().ifPresent(this::initialize);
-            if (isInitialized()) {
+            if (initializedFor > 0) {
                 probe();
                 tried = true;
             }
