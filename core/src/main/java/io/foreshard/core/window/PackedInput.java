@@ -32,6 +32,14 @@ public final class PackedInput {
         return value;
     }
 
+    /** Reads a version of so many bits, which must be the expected one; {@code what} names the state in the message. */
+    public void version(int count, int expected, String what) {
+        long version = bits(count);
+        if (version != expected) {
+            throw new IllegalArgumentException(what + " of version " + version + ": expected " + expected);
+        }
+    }
+
     public boolean flag() {
         return bits(1) != 0;
     }
@@ -88,5 +96,14 @@ public final class PackedInput {
             quotient++;
         }
         return quotient == PackedOutput.RICE_ESCAPE ? (int) bits(32) : (quotient << k) | (int) bits(k);
+    }
+
+    int[] riceAll(int count) {
+        int k = (int) bits(PackedOutput.RICE_PARAMETER_BITS);
+        int[] values = new int[count];
+        for (int i = 0; i < count; i++) {
+            values[i] = rice(k);
+        }
+        return values;
     }
 }

@@ -12,6 +12,7 @@ import java.util.Arrays;
 public final class PackedOutput {
 
     static final int RICE_ESCAPE = 20;
+    static final int RICE_PARAMETER_BITS = 5;
 
     private byte[] bytes = new byte[256];
 
@@ -105,18 +106,26 @@ public final class PackedOutput {
         bits(unary << k | (value & ((1L << k) - 1)), quotient + 1 + k);
     }
 
-    /** The Rice parameter in [0, 31] that packs the first {@code count} values shortest. */
-    static int bestRiceParameter(int[] values, int count) {
+    /** Appends a Rice parameter and values in its code; how many is not stored. */
+    void riceAll(int[] values, int k) {
+        bits(k, RICE_PARAMETER_BITS);
+        for (int value : values) {
+            rice(value, k);
+        }
+    }
+
+    /** The Rice parameter in [0, 31] that packs values shortest. */
+    static int bestRiceParameter(int[] values) {
         int all = 0;
-        for (int i = 0; i < count; i++) {
-            all |= values[i];
+        for (int value : values) {
+            all |= value;
         }
         // Where every value fits into the low bits, more of them only cost more.
         int enough = Integer.SIZE - Integer.numberOfLeadingZeros(all);
         int best = 0;
         long bestBits = Long.MAX_VALUE;
         for (int k = 0; k <= Math.min(31, enough); k++) {
-            long bits = riceBits(values, count, k);
+            long bits = riceBits(values, k);
             if (bits < bestBits) {
                 best = k;
                 bestBits = bits;
@@ -125,11 +134,11 @@ public final class PackedOutput {
         return best;
     }
 
-    /** How many bits the first {@code count} values take in Rice code. */
-    static long riceBits(int[] values, int count, int k) {
+    /** How many bits values take in Rice code. */
+    static long riceBits(int[] values, int k) {
         long bits = 0;
-        for (int i = 0; i < count; i++) {
-            int quotient = values[i] >>> k;
+        for (int value : values) {
+            int quotient = value >>> k;
             bits += quotient >= RICE_ESCAPE ? RICE_ESCAPE + 32 : quotient + 1 + k;
         }
         return bits;

@@ -211,10 +211,7 @@ public final class RegionHistory {
 
     /** Reads what {@link #writeTo} appended. */
     public static RegionHistory readFrom(PackedInput in) {
-        long version = in.bits(4);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("history of version " + version + ": expected " + VERSION);
-        }
+        in.version(4, VERSION, "history");
         int capacity = in.count(MAX_CAPACITY);
         long newest = in.signedVarint();
         RegionHistory history = new RegionHistory(capacity, newest - in.count(MAX_CAPACITY));
@@ -227,9 +224,9 @@ public final class RegionHistory {
     }
 
     private void readEntries(PackedInput in, int count) {
-        int[] gaps = readColumn(in, count);
-        int[] counts = readColumn(in, count);
-        writes = readColumn(in, count);
+        int[] gaps = in.riceAll(count);
+        int[] counts = in.riceAll(count);
+        writes = in.riceAll(count);
         reads = new int[count];
         windows = new long[count];
         size = count;
@@ -242,20 +239,7 @@ public final class RegionHistory {
     }
 
     private static void writeColumn(PackedOutput out, int[] values) {
-        int k = PackedOutput.bestRiceParameter(values, values.length);
-        out.bits(k, 5);
-        for (int value : values) {
-            out.rice(value, k);
-        }
-    }
-
-    private static int[] readColumn(PackedInput in, int count) {
-        int k = (int) in.bits(5);
-        int[] values = new int[count];
-        for (int i = 0; i < count; i++) {
-            values[i] = in.rice(k);
-        }
-        return values;
+        out.riceAll(values, PackedOutput.bestRiceParameter(values));
     }
 
     private int find(long window) {

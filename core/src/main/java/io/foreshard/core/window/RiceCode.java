@@ -9,8 +9,6 @@ public final class RiceCode {
     /** So that differences, with their signs, stay within 31 bits. */
     public static final int MAX = 1 << 28;
 
-    private static final int PARAMETER_BITS = 5;
-
     private RiceCode() {}
 
     /**
@@ -30,26 +28,21 @@ public final class RiceCode {
             steps[i] = zigzag(numbers[i] - before);
             before = numbers[i];
         }
-        int plainParameter = PackedOutput.bestRiceParameter(plain, plain.length);
-        int stepParameter = PackedOutput.bestRiceParameter(steps, steps.length);
-        boolean differences = PackedOutput.riceBits(steps, steps.length, stepParameter)
-                < PackedOutput.riceBits(plain, plain.length, plainParameter);
-        int parameter = differences ? stepParameter : plainParameter;
+        int plainParameter = PackedOutput.bestRiceParameter(plain);
+        int stepParameter = PackedOutput.bestRiceParameter(steps);
+        boolean differences =
+                PackedOutput.riceBits(steps, stepParameter) < PackedOutput.riceBits(plain, plainParameter);
         out.flag(differences);
-        out.bits(parameter, PARAMETER_BITS);
-        for (int code : differences ? steps : plain) {
-            out.rice(code, parameter);
-        }
+        out.riceAll(differences ? steps : plain, differences ? stepParameter : plainParameter);
     }
 
     /** Reads {@code count} numbers that {@link #write} appended. */
     public static int[] read(PackedInput in, int count) {
         boolean differences = in.flag();
-        int parameter = (int) in.bits(PARAMETER_BITS);
-        int[] numbers = new int[count];
+        int[] numbers = in.riceAll(count);
         int before = 0;
         for (int i = 0; i < count; i++) {
-            int code = in.rice(parameter);
+            int code = numbers[i];
             int value = (code >>> 1) ^ -(code & 1);
             numbers[i] = differences ? before + value : value;
             before = numbers[i];
