@@ -2,6 +2,7 @@ package io.foreshard.core.forecast.arima;
 
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.Arrays;
 
 /**
  * Follows a series with a fitted model: a new observation costs one step over the model's lags, no refit. Not
@@ -32,10 +33,7 @@ public final class ArimaFilter {
 
     /** What the model expects of the next observation; 0 if it has seen nothing and knows no mean. */
     public double next() {
-        if (seen < model.autoregression().degree()) {
-            return startingValue();
-        }
-        return predict();
+        return predict(values, innovations, at);
     }
 
     /**
@@ -48,7 +46,7 @@ public final class ArimaFilter {
             take(next(), 0);
             return 0;
         }
-        double innovation = seen < model.autoregression().degree() ? 0 : observed - predict();
+        double innovation = seen < model.autoregression().degree() ? 0 : observed - next();
         take(observed, innovation);
         return innovation;
     }
@@ -89,17 +87,10 @@ public final class ArimaFilter {
         int known = Math.min(at, reach);
         System.arraycopy(values, at - known, path, reach - known, known);
         System.arraycopy(innovations, at - known, shocks, reach - known, known);
-        boolean complete = seen >= model.autoregression().degree();
         for (int i = reach; i < path.length; i++) {
-            path[i] = complete
-                    ? model.constant()
-                            - model.autoregression().tail(path, i, 0)
-                            + model.movingAverage().tail(shocks, i, 0)
-                    : startingValue();
+            path[i] = predict(path, shocks, i);
         }
-        double[] means = new double[horizon];
-        System.arraycopy(path, reach, means, 0, horizon);
-        return ArimaForecast.of(model, means);
+        return ArimaForecast.of(model, Arrays.copyOfRange(path, reach, path.length));
     }
 
     /** Appends what it remembers, exactly. */
@@ -125,10 +116,13 @@ public final class ArimaFilter {
         return filter;
     }
 
-    private double predict() {
+    private double predict(double[] path, double[] shocks, int index) {
+        if (seen < model.autoregression().degree()) {
+            return startingValue();
+        }
         return model.constant()
-                - model.autoregression().tail(values, at, 0)
-                + model.movingAverage().tail(innovations, at, 0);
+                - model.autoregression().tail(path, index)
+                + model.movingAverage().tail(shocks, index);
     }
 
     private double startingValue() {

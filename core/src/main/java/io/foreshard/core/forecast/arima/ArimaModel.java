@@ -3,6 +3,7 @@ package io.foreshard.core.forecast.arima;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
+import org.apache.commons.math3.util.MathArrays;
 
 /**
  * A fitted seasonal ARIMA model. Immutable and thread-safe.
@@ -42,8 +43,7 @@ public final class ArimaModel {
         this.logLikelihood = logLikelihood;
         this.observations = observations;
         LagPolynomial stationary = LagPolynomial.ofSeasonal(ar(), seasonalAr(), order.period(), -1);
-        this.autoregression =
-                stationary.times(LagPolynomial.ofDifferences(order.d(), order.seasonalD(), order.period()));
+        this.autoregression = stationary.differenced(order);
         this.movingAverage = LagPolynomial.ofSeasonal(ma(), seasonalMa(), order.period(), 1);
         this.constant = mean * stationary.atOne();
     }
@@ -86,12 +86,7 @@ public final class ArimaModel {
 
     /** Akaike's criterion corrected for short series (Hurvich and Tsai 1989); infinite where it is not defined. */
     public double aicc() {
-        return aicc(0);
-    }
-
-    /** With {@code more} parameters estimated beside those of the model. */
-    double aicc(int more) {
-        double parameters = order.parameters() + more + 1.0;
+        double parameters = order.parameters() + 1.0;
         double room = observations - parameters - 1;
         return room <= 0
                 ? Double.POSITIVE_INFINITY
@@ -124,9 +119,16 @@ public final class ArimaModel {
         double[] psi = new double[count];
         double[] theta = movingAverage.dense();
         for (int j = 0; j < count; j++) {
-            psi[j] = (j < theta.length ? theta[j] : 0) - autoregression.tail(psi, j, 0);
+            psi[j] = (j < theta.length ? theta[j] : 0) - autoregression.tail(psi, j);
         }
         return psi;
+    }
+
+    /** Writes the innovations of centered values from an index on, by the difference equation; those before {@code first} count as zero. */
+    void innovations(double[] values, int first, int from, double[] into) {
+        System.arraycopy(values, from, into, from, values.length - from);
+        autoregression.addTails(values, from, into);
+        movingAverage.subtractOwnTails(into, first, from);
     }
 
     /** φ, θ, Φ, Θ in this order. */
@@ -147,12 +149,7 @@ public final class ArimaModel {
 
     /** Of a model without differences: signs as in R, as many as there are states. */
     double[] phi(int states) {
-        double[] dense = autoregression.dense();
-        double[] phi = new double[states];
-        for (int i = 1; i < dense.length; i++) {
-            phi[i - 1] = -dense[i];
-        }
-        return phi;
+        return MathArrays.scale(-1, Arrays.copyOfRange(autoregression.dense(), 1, states + 1));
     }
 
     /** 1 and the moving average, as many as there are states. */
@@ -202,9 +199,7 @@ public final class ArimaModel {
         int period = in.count(1 << 20);
         ArimaOrder order = new ArimaOrder(p, d, q, seasonalP, seasonalD, seasonalQ, period, in.flag());
         double[] coefficients = new double[p + q + seasonalP + seasonalQ];
-        for (int i = 0; i < coefficients.length; i++) {
-            coefficients[i] = in.float32();
-        }
+        Arrays.setAll(coefficients, i -> in.float32());
         double mean = order.mean() ? in.float32() : 0;
         return new ArimaModel(order, coefficients, mean, in.float32(), 0, 0);
     }

@@ -1,57 +1,52 @@
 package io.foreshard.core.forecast.arima;
 
+import java.util.Arrays;
+
 /**
  * Coefficients φ, θ, Φ, Θ of an order as unconstrained parameters: inverse hyperbolic tangents of partial autocorrelations,
- * block by block (see {@link Stationarity}). Immutable.
+ * block by block (see {@link Stationarity}), then one for the mean if the order has one. Immutable.
  */
 final class ArmaParameters {
 
+    /** By block: a moving average is mapped as the autoregression with the negated coefficients. */
+    private static final double[] SIGNS = {1, -1, 1, -1};
+
     private final ArimaOrder order;
+    private final ArimaOrder stationary;
+    private final int[] lengths;
 
     ArmaParameters(ArimaOrder order) {
         this.order = order;
+        this.stationary = order.stationary();
+        this.lengths = new int[] {order.p(), order.q(), order.seasonalP(), order.seasonalQ()};
     }
 
-    int count() {
-        return order.p() + order.q() + order.seasonalP() + order.seasonalQ();
-    }
-
-    /** The first {@link #count()} parameters as coefficients. */
     double[] coefficients(double[] parameters) {
-        double[] coefficients = new double[count()];
+        double[] coefficients = new double[stationary.parameters()];
         int at = 0;
-        at = block(parameters, at, order.p(), 1, coefficients);
-        at = block(parameters, at, order.q(), -1, coefficients);
-        at = block(parameters, at, order.seasonalP(), 1, coefficients);
-        block(parameters, at, order.seasonalQ(), -1, coefficients);
+        for (int i = 0; i < lengths.length; i++) {
+            double[] block = new double[lengths[i]];
+            Stationarity.toCoefficients(parameters, at, block, SIGNS[i]);
+            System.arraycopy(block, 0, coefficients, at, block.length);
+            at += lengths[i];
+        }
         return coefficients;
     }
 
-    /** Writes the parameters of coefficients; blocks that are not stationary get zeros. */
-    void write(double[] coefficients, double[] parameters) {
+    /** The parameters of coefficients; blocks that are not stationary get zeros, and so does the mean. */
+    double[] parameters(double[] coefficients) {
+        double[] parameters = new double[order.parameters()];
         int at = 0;
-        at = unblock(coefficients, at, order.p(), 1, parameters);
-        at = unblock(coefficients, at, order.q(), -1, parameters);
-        at = unblock(coefficients, at, order.seasonalP(), 1, parameters);
-        unblock(coefficients, at, order.seasonalQ(), -1, parameters);
+        for (int i = 0; i < lengths.length; i++) {
+            Stationarity.toUnconstrained(
+                    Arrays.copyOfRange(coefficients, at, at + lengths[i]), SIGNS[i], parameters, at);
+            at += lengths[i];
+        }
+        return parameters;
     }
 
     /** The stationary model with these parameters and innovations of variance 1. */
     ArimaModel stationary(double[] parameters) {
-        return new ArimaModel(order.stationary(), coefficients(parameters), 0, 1, 0, 0);
-    }
-
-    private static int block(double[] parameters, int at, int length, double sign, double[] into) {
-        double[] block = new double[length];
-        Stationarity.toCoefficients(parameters, at, block, sign);
-        System.arraycopy(block, 0, into, at, length);
-        return at + length;
-    }
-
-    private static int unblock(double[] coefficients, int at, int length, double sign, double[] into) {
-        double[] block = new double[length];
-        System.arraycopy(coefficients, at, block, 0, length);
-        Stationarity.toUnconstrained(block, sign, into, at);
-        return at + length;
+        return new ArimaModel(stationary, coefficients(parameters), 0, 1, 0, 0);
     }
 }

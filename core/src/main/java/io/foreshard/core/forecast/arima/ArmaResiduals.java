@@ -38,24 +38,11 @@ final class ArmaResiduals implements LeastSquares.Residuals {
         }
         ArimaModel model = arma.stationary(parameters);
         int from = order.conditioned();
-        System.arraycopy(centered, from, innovations, from, series.length - from);
-        model.autoregression().addTails(centered, from, innovations);
-        model.movingAverage().subtractOwnTails(innovations, from, from);
+        model.innovations(centered, from, from, innovations);
         System.arraycopy(innovations, from, residuals, 0, residuals.length);
-    }
-
-    double[] coefficients(double[] parameters) {
-        return arma.coefficients(parameters);
     }
 
     double mean(double[] parameters) {
         return order.mean() ? average + scale * parameters[parameters.length - 1] : 0;
-    }
-
-    /** Parameters for these coefficients and the series' own mean; blocks that are not stationary start from zero. */
-    double[] start(double[] coefficients) {
-        double[] parameters = new double[order.parameters()];
-        arma.write(coefficients, parameters);
-        return parameters;
     }
 }

@@ -1,6 +1,8 @@
 package io.foreshard.core.forecast.arima;
 
 import java.util.Arrays;
+import org.apache.commons.math3.stat.StatUtils;
+import org.apache.commons.math3.util.MathArrays;
 
 /** Differences and moments of a series. Pure functions. */
 final class Differences {
@@ -21,13 +23,8 @@ final class Differences {
 
     /** The next value is what is left after differencing plus these weights of the values before it, the latest first. */
     static double[] levelWeights(ArimaOrder order) {
-        double[] differences = LagPolynomial.ofDifferences(order.d(), order.seasonalD(), order.period())
-                .dense();
-        double[] weights = new double[order.lost()];
-        for (int j = 0; j < weights.length; j++) {
-            weights[j] = -differences[j + 1];
-        }
-        return weights;
+        double[] differences = LagPolynomial.ONE.differenced(order).dense();
+        return MathArrays.scale(-1, Arrays.copyOfRange(differences, 1, differences.length));
     }
 
     /** The power of time that differencing leaves 1 of: {@code t^k / (k! m^D)}, {@code k = d + D}. */
@@ -51,21 +48,19 @@ final class Differences {
     }
 
     static double average(double[] series) {
-        double sum = 0;
-        for (double value : series) {
-            sum += value;
-        }
-        return series.length == 0 ? 0 : sum / series.length;
+        return series.length == 0 ? 0 : StatUtils.sum(series) / series.length;
+    }
+
+    /** Each value less a constant. */
+    static double[] less(double[] series, double constant) {
+        double[] left = new double[series.length];
+        Arrays.setAll(left, t -> series[t] - constant);
+        return left;
     }
 
     /** Population standard deviation; 0 for a series without values. */
     static double deviation(double[] series) {
-        double average = average(series);
-        double sum = 0;
-        for (double value : series) {
-            sum += (value - average) * (value - average);
-        }
-        return series.length == 0 ? 0 : Math.sqrt(sum / series.length);
+        return series.length == 0 ? 0 : Math.sqrt(StatUtils.sumSq(less(series, average(series))) / series.length);
     }
 
     private static double[] lagged(double[] series, int lag) {

@@ -15,11 +15,7 @@ final class HannanRissanen {
 
     /** φ, θ, Φ, Θ, or empty if the series is too short or the regressions have no solution. */
     static Optional<double[]> coefficients(double[] differenced, ArimaOrder order) {
-        double[] centered = differenced.clone();
-        double average = order.mean() ? Differences.average(differenced) : 0;
-        for (int t = 0; t < centered.length; t++) {
-            centered[t] -= average;
-        }
+        double[] centered = Differences.less(differenced, order.mean() ? Differences.average(differenced) : 0);
         int[] ownLags = lags(order.p(), order.seasonalP(), order.period());
         int[] shockLags = lags(order.q(), order.seasonalQ(), order.period());
         if (shockLags.length == 0) {
@@ -30,23 +26,16 @@ final class HannanRissanen {
         if (longLags.length == 0) {
             return Optional.empty();
         }
-        Optional<double[]> autoregression = regress(centered, centered, longLags, new int[0], 0);
-        if (autoregression.isEmpty()) {
-            return Optional.empty();
-        }
-        int from = longLags[longLags.length - 1];
-        double[] shocks = shocks(centered, longLags, autoregression.get(), from);
-        return regress(centered, shocks, ownLags, shockLags, from).map(found -> ordered(found, order));
+        int from = last(longLags);
+        return regress(centered, centered, longLags, new int[0], 0)
+                .map(autoregression -> shocks(centered, longLags, autoregression, from))
+                .flatMap(shocks -> regress(centered, shocks, ownLags, shockLags, from))
+                .map(found -> ordered(found, order));
     }
 
     private static int[] lags(int plain, int seasonal, int period) {
         int[] lags = new int[plain + seasonal];
-        for (int i = 0; i < plain; i++) {
-            lags[i] = i + 1;
-        }
-        for (int i = 0; i < seasonal; i++) {
-            lags[plain + i] = (i + 1) * period;
-        }
+        Arrays.setAll(lags, i -> i < plain ? i + 1 : (i - plain + 1) * period);
         Arrays.sort(lags);
         return lags;
     }
@@ -79,12 +68,7 @@ final class HannanRissanen {
             for (int i = 0; i < shockLags.length; i++) {
                 row[ownLags.length + i] = shocks[t - shockLags[i]];
             }
-            for (int i = 0; i < count; i++) {
-                right[i] += row[i] * series[t];
-                for (int j = 0; j <= i; j++) {
-                    normal[i][j] += row[i] * row[j];
-                }
-            }
+            Vectors.addRow(normal, right, row, series[t], 1);
         }
         for (int i = 0; i < count; i++) {
             normal[i][i] *= 1 + RIDGE;

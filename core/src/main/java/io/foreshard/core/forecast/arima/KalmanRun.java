@@ -1,50 +1,31 @@
 package io.foreshard.core.forecast.arima;
 
+import java.util.Arrays;
+
 /**
  * A model's Kalman filter after a series: its state, its innovations, and the series with missing values taken for their
  * forecasts. Immutable by convention, except for the state, which its user advances.
  *
  * <p>The filter runs over the differenced series, and over the series itself, with the levels in its state, if differences
  * would be missing. The mean's trend is taken off before and is not in the state.
+ *
+ * @param space before the next value, levels included
+ * @param values the series without gaps
+ * @param innovations what the filter had not expected; 0 where a value was missing or the levels were not known yet
  */
-final class KalmanRun {
-
-    private final StateSpace space;
-    private final double[] values;
-    private final double[] innovations;
-
-    private KalmanRun(StateSpace space, double[] values, double[] innovations) {
-        this.space = space;
-        this.values = values;
-        this.innovations = innovations;
-    }
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record KalmanRun(StateSpace space, double[] values, double[] innovations) {
 
     /** @param series oldest first; NaN where a value is missing */
     static KalmanRun over(ArimaModel model, double[] series) {
-        double[][] trend = {Differences.trend(model.order(), 0, series.length)};
-        double[] mean = {model.mean()};
-        double[] left = Regressors.without(series, trend, mean);
+        double[] trend = Differences.trend(model.order(), 0, series.length);
+        double[] left = Vectors.addScaled(series.clone(), -model.mean(), trend);
         double[] innovations = new double[series.length];
         StateSpace space =
                 model.order().lost() > 0 && (series.length < model.order().lost() || Differences.anyMissing(series))
                         ? overLevels(model, left, innovations)
                         : overDifferences(model, left, innovations);
-        return new KalmanRun(space, Regressors.without(left, trend, new double[] {-model.mean()}), innovations);
-    }
-
-    /** Before the next value, levels included. */
-    StateSpace space() {
-        return space;
-    }
-
-    /** The series without gaps. */
-    double[] values() {
-        return values;
-    }
-
-    /** What the filter had not expected; 0 where a value was missing or the levels were not known yet. */
-    double[] innovations() {
-        return innovations;
+        return new KalmanRun(space, Vectors.addScaled(left, model.mean(), trend), innovations);
     }
 
     private static StateSpace overLevels(ArimaModel model, double[] left, double[] innovations) {
@@ -73,9 +54,7 @@ final class KalmanRun {
             space.update(value);
         }
         double[] latest = new double[order.lost()];
-        for (int j = 0; j < latest.length; j++) {
-            latest[j] = left[left.length - 1 - j];
-        }
+        Arrays.setAll(latest, j -> left[left.length - 1 - j]);
         return space.known(Differences.levelWeights(order), latest);
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.core.forecast.arima;
 
 import java.util.Arrays;
+import org.apache.commons.math3.stat.StatUtils;
 
 /**
  * The lags of a polynomial {@code 1 + Σ c_l B^l} that are not zero, in ascending order. Immutable.
@@ -8,6 +9,8 @@ import java.util.Arrays;
  * <p>Seasonal models have few of them: {@code (p+1)(P+1)−1} instead of {@code p + P·m}.
  */
 final class LagPolynomial {
+
+    static final LagPolynomial ONE = new LagPolynomial(new int[0], new double[0]);
 
     private final int[] lags;
     private final double[] coefficients;
@@ -29,35 +32,19 @@ final class LagPolynomial {
         return ofDense(dense);
     }
 
-    /** {@code (1−B)^d (1−B^period)^D}. */
-    static LagPolynomial ofDifferences(int d, int seasonalD, int period) {
-        double[] dense = {1};
-        for (int i = 0; i < d; i++) {
-            dense = timesDifference(dense, 1);
-        }
-        for (int i = 0; i < seasonalD; i++) {
-            dense = timesDifference(dense, period);
+    /** This one times {@code (1−B)^d (1−B^period)^D}. */
+    LagPolynomial differenced(ArimaOrder order) {
+        double[] dense = dense();
+        for (int i = 0; i < order.d() + order.seasonalD(); i++) {
+            dense = timesDifference(dense, i < order.d() ? 1 : order.period());
         }
         return ofDense(dense);
     }
 
-    LagPolynomial times(LagPolynomial other) {
-        double[] a = dense();
-        double[] b = other.dense();
-        double[] product = new double[a.length + b.length - 1];
-        for (int i = 0; i < a.length; i++) {
-            for (int j = 0; j < b.length; j++) {
-                product[i + j] += a[i] * b[j];
-            }
-        }
-        return ofDense(product);
-    }
-
-    /** {@code Σ c_l x[at − l]} over lags that reach back to {@code from} at most. */
-    double tail(double[] x, int at, int from) {
+    /** {@code Σ c_l x[at − l]} over lags that reach back to 0 at most. */
+    double tail(double[] x, int at) {
         double sum = 0;
-        int reach = at - from;
-        for (int i = 0; i < lags.length && lags[i] <= reach; i++) {
+        for (int i = 0; i < lags.length && lags[i] <= at; i++) {
             sum += coefficients[i] * x[at - lags[i]];
         }
         return sum;
@@ -94,11 +81,7 @@ final class LagPolynomial {
 
     /** The value at B = 1. */
     double atOne() {
-        double sum = 1;
-        for (double coefficient : coefficients) {
-            sum += coefficient;
-        }
-        return sum;
+        return 1 + StatUtils.sum(coefficients);
     }
 
     /** The longest lag, 0 if there is none. */

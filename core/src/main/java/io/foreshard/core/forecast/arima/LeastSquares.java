@@ -1,6 +1,7 @@
 package io.foreshard.core.forecast.arima;
 
 import java.util.Optional;
+import org.apache.commons.math3.util.MathArrays;
 
 /**
  * Nonlinear least squares by Levenberg and Marquardt with forward differences, for a handful of parameters: each step
@@ -30,27 +31,23 @@ final class LeastSquares {
 
         /** Writes the residuals at a point. */
         void at(double[] parameters, double[] residuals);
+
+        default double sumOfSquaresAt(double[] parameters) {
+            double[] residuals = new double[count()];
+            at(parameters, residuals);
+            return Vectors.dot(residuals, residuals);
+        }
+
+        /** A first estimate if it fits better than parameters of zero, else those. */
+        default double[] startFrom(double[] estimate) {
+            double[] zero = new double[estimate.length];
+            return sumOfSquaresAt(estimate) < sumOfSquaresAt(zero) ? estimate : zero;
+        }
     }
 
     /** Where the search ended. Immutable by convention: the array is not written to. */
-    static final class Minimum {
-
-        private final double[] parameters;
-        private final double sumOfSquares;
-
-        Minimum(double[] parameters, double sumOfSquares) {
-            this.parameters = parameters;
-            this.sumOfSquares = sumOfSquares;
-        }
-
-        double[] parameters() {
-            return parameters;
-        }
-
-        double sumOfSquares() {
-            return sumOfSquares;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Minimum(double[] parameters, double sumOfSquares) {}
 
     /** @param tolerance the share of the sum of squares that a step must gain for another one to follow */
     static Minimum minimize(Residuals function, double[] start, double tolerance) {
@@ -66,8 +63,8 @@ final class LeastSquares {
         double damping = 1e-3;
         for (int step = 0; step < MAX_STEPS; step++) {
             differentiate(function, x, residuals, jacobian);
-            double[][] normal = normal(jacobian);
-            double[] gradient = gradient(jacobian, residuals);
+            double[][] normal = Vectors.gram(jacobian);
+            double[] gradient = Vectors.dots(jacobian, residuals);
             double before = best;
             while (damping < MAX_DAMPING) {
                 Optional<double[]> moved = move(x, normal, gradient, damping);
@@ -104,63 +101,14 @@ final class LeastSquares {
         }
     }
 
-    private static double[][] normal(double[][] jacobian) {
-        double[][] normal = new double[jacobian.length][jacobian.length];
-        for (int i = 0; i < jacobian.length; i++) {
-            for (int j = 0; j <= i; j++) {
-                normal[i][j] = dot(jacobian[i], jacobian[j]);
-                normal[j][i] = normal[i][j];
-            }
-        }
-        return normal;
-    }
-
-    private static double[] gradient(double[][] jacobian, double[] residuals) {
-        double[] gradient = new double[jacobian.length];
-        for (int i = 0; i < gradient.length; i++) {
-            gradient[i] = dot(jacobian[i], residuals);
-        }
-        return gradient;
-    }
-
     private static Optional<double[]> move(double[] x, double[][] normal, double[] gradient, double damping) {
-        double[][] damped = new double[x.length][];
-        double[] step = new double[x.length];
-        for (int i = 0; i < x.length; i++) {
-            damped[i] = normal[i].clone();
-            damped[i][i] += damping * Math.max(normal[i][i], 1e-12);
-            step[i] = -gradient[i];
-        }
-        if (!Cholesky.solve(damped, step)) {
-            return Optional.empty();
-        }
-        for (int i = 0; i < x.length; i++) {
-            step[i] += x[i];
-        }
-        return Optional.of(step);
-    }
-
-    /** In four sums, which do not wait for each other. */
-    private static double dot(double[] a, double[] b) {
-        double first = 0;
-        double second = 0;
-        double third = 0;
-        double fourth = 0;
-        int i = 0;
-        for (; i + 3 < a.length; i += 4) {
-            first += a[i] * b[i];
-            second += a[i + 1] * b[i + 1];
-            third += a[i + 2] * b[i + 2];
-            fourth += a[i + 3] * b[i + 3];
-        }
-        for (; i < a.length; i++) {
-            first += a[i] * b[i];
-        }
-        return (first + second) + (third + fourth);
+        double[][] damped = Vectors.withRidge(normal, x.length, i -> damping * Math.max(normal[i][i], 1e-12));
+        double[] step = gradient.clone();
+        return Cholesky.solve(damped, step) ? Optional.of(MathArrays.ebeSubtract(x, step)) : Optional.empty();
     }
 
     private static double sumOfSquares(double[] residuals) {
-        double sum = dot(residuals, residuals);
+        double sum = Vectors.dot(residuals, residuals);
         return Double.isNaN(sum) ? Double.POSITIVE_INFINITY : sum;
     }
 }

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One stepwise search for orders (Hyndman and Khandakar 2008, section 3.2). Used once.
@@ -35,8 +34,9 @@ final class OrderSearch {
     private final boolean everyExact;
     private final Set<ArimaOrder> tried = new HashSet<>();
     private final Deque<ArimaOrder> open = new ArrayDeque<>();
-    private final List<ArimaModel> finalists = new ArrayList<>();
-    private @Nullable ArimaModel best;
+
+    /** The smallest AICc first; of equal ones the earlier. */
+    private final List<ArimaModel> ranked = new ArrayList<>();
 
     /** @param differences of which d, D and the period count */
     OrderSearch(AutoArima options, double[] series, ArimaOrder differences) {
@@ -55,33 +55,22 @@ final class OrderSearch {
             Optional<ArimaModel> fitted = everyExact
                     ? ExactLikelihood.fit(series, order, LeastSquares.ROUGH)
                     : ConditionalLeastSquares.fit(series, order, LeastSquares.ROUGH);
-            fitted.ifPresent(this::enter);
-            if (fitted.isPresent() && (best == null || fitted.get().aicc() < best.aicc())) {
-                best = fitted.get();
-                if (open.isEmpty()) {
-                    offerNeighbours(order);
-                }
-            } else if (open.isEmpty() && best != null) {
-                offerNeighbours(best.order());
+            fitted.ifPresent(ranked::add);
+            ranked.sort(Comparator.comparingDouble(ArimaModel::aicc));
+            if (open.isEmpty() && !ranked.isEmpty()) {
+                offerNeighbours(ranked.get(0).order());
             }
         }
-        if (best == null) {
+        if (ranked.isEmpty()) {
             return Optional.empty();
         }
         Optional<ArimaModel> exact = options.likelihood() == ArimaLikelihood.EXACT ? bestExact() : Optional.empty();
-        return exact.isPresent() ? exact : ConditionalLeastSquares.fit(series, best.order(), REPORTED);
-    }
-
-    private void enter(ArimaModel model) {
-        finalists.add(model);
-        finalists.sort(Comparator.comparingDouble(ArimaModel::aicc));
-        if (finalists.size() > FINALISTS) {
-            finalists.remove(FINALISTS);
-        }
+        return exact.or(() -> ConditionalLeastSquares.fit(series, ranked.get(0).order(), REPORTED));
     }
 
     private Optional<ArimaModel> bestExact() {
-        return finalists.stream()
+        return ranked.stream()
+                .limit(FINALISTS)
                 .filter(model -> (double) series.length * model.order().states() <= MAX_WORK)
                 .flatMap(model -> exact(model).stream())
                 .min(Comparator.comparingDouble(ArimaModel::aicc))
@@ -120,13 +109,9 @@ final class OrderSearch {
     }
 
     private void offer(int p, int q, int seasonalP, int seasonalQ, boolean mean) {
-        int most = options.maxSeasonalOrder();
+        int most = differences.period() > 1 ? options.maxSeasonalOrder() : 0;
         boolean within = p >= 0 && q >= 0 && p <= options.maxOrder() && q <= options.maxOrder();
-        boolean seasonWithin = seasonalP >= 0
-                && seasonalQ >= 0
-                && seasonalP <= most
-                && seasonalQ <= most
-                && (differences.period() > 1 || seasonalP + seasonalQ == 0);
+        boolean seasonWithin = seasonalP >= 0 && seasonalQ >= 0 && seasonalP <= most && seasonalQ <= most;
         if (within && seasonWithin) {
             ArimaOrder order = new ArimaOrder(
                     p, differences.d(), q, seasonalP, differences.seasonalD(), seasonalQ, differences.period(), mean);

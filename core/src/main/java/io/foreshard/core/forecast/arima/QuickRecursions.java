@@ -42,7 +42,7 @@ final class QuickRecursions {
             step(phi, gain, change, state, error / variance, l / variance);
             variance -= l * l / variance;
         }
-        recur(model, values, t, standardized);
+        model.innovations(values, 0, t, standardized);
         return logVariances;
     }
 
@@ -74,13 +74,5 @@ final class QuickRecursions {
             }
         }
         return true;
-    }
-
-    private static void recur(ArimaModel model, double[] values, int from, double[] innovations) {
-        if (from < values.length) {
-            System.arraycopy(values, from, innovations, from, values.length - from);
-            model.autoregression().addTails(values, from, innovations);
-            model.movingAverage().subtractOwnTails(innovations, 0, from);
-        }
     }
 }

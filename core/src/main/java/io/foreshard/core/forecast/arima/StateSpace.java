@@ -126,10 +126,7 @@ final class StateSpace {
     void update(double value) {
         boolean observed = !Double.isNaN(value);
         if (observed) {
-            double step = (value - mean()) / variance;
-            for (int i = 0; i < size; i++) {
-                state[i] += cross[i] * step;
-            }
+            Vectors.addScaled(state, (value - mean()) / variance, cross);
         }
         move(state);
         if (!(observed && steady)) {

@@ -1,6 +1,7 @@
 package io.foreshard.core.forecast.arima;
 
 import java.util.Arrays;
+import org.apache.commons.math3.util.MathArrays;
 
 /**
  * Maps coefficients of an autoregression to partial autocorrelations and back (Barndorff-Nielsen and Schou 1973; Monahan
@@ -25,9 +26,7 @@ final class Stationarity {
             into[k] = partial;
             System.arraycopy(into, 0, previous, 0, k + 1);
         }
-        for (int i = 0; i < into.length; i++) {
-            into[i] *= sign;
-        }
+        MathArrays.scaleInPlace(sign, into);
     }
 
     /**
@@ -37,10 +36,7 @@ final class Stationarity {
      */
     static boolean toUnconstrained(double[] coefficients, double sign, double[] into, int from) {
         int order = coefficients.length;
-        double[] current = new double[order];
-        for (int i = 0; i < order; i++) {
-            current[i] = sign * coefficients[i];
-        }
+        double[] current = MathArrays.scale(sign, coefficients);
         for (int k = order - 1; k >= 0; k--) {
             double partial = current[k];
             if (!(Math.abs(partial) < 0.99)) {
@@ -49,12 +45,18 @@ final class Stationarity {
             }
             double scaled = partial / (1 - MARGIN);
             into[from + k] = 0.5 * Math.log((1 + scaled) / (1 - scaled));
-            double[] lower = new double[k];
-            for (int i = 0; i < k; i++) {
-                lower[i] = (current[i] + partial * current[k - 1 - i]) / (1 - partial * partial);
-            }
-            System.arraycopy(lower, 0, current, 0, k);
+            current = stepDown(current);
         }
         return true;
+    }
+
+    /** Levinson's recursion backwards: the autoregression of one order less with the same partial autocorrelations. */
+    static double[] stepDown(double[] coefficients) {
+        double[] lower = new double[coefficients.length - 1];
+        double partial = coefficients[lower.length];
+        for (int i = 0; i < lower.length; i++) {
+            lower[i] = (coefficients[i] + partial * coefficients[lower.length - 1 - i]) / (1 - partial * partial);
+        }
+        return lower;
     }
 }

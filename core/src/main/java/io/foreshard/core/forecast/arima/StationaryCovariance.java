@@ -1,5 +1,9 @@
 package io.foreshard.core.forecast.arima;
 
+import java.util.Arrays;
+import org.apache.commons.math3.linear.Array2DRowRealMatrix;
+import org.apache.commons.math3.linear.ArrayRealVector;
+
 /**
  * The covariance of a stationary ARMA process in Harvey's state, {@code P = T P T' + R R'}, innovations of variance 1, from
  * its autocovariances in O(r²). Pure functions.
@@ -42,10 +46,8 @@ final class StationaryCovariance {
         double[] plain = autoregressive(phi);
         double[] weights = correlation(noise);
         double[] gamma = new double[phi.length + 1];
-        for (int k = 0; k < gamma.length; k++) {
-            gamma[k] = passed(plain, weights, k);
-        }
-        double before = plain[0] * sumOfMagnitudes(weights);
+        Arrays.setAll(gamma, lag -> passed(plain, weights, lag));
+        double before = plain[0] * new ArrayRealVector(weights, false).getL1Norm();
         boolean exact = gamma[0] >= 1 && before < MAX_CANCELLED * gamma[0];
         return exact || phi.length > MAX_DOUBLED ? gamma : new double[0];
     }
@@ -58,15 +60,9 @@ final class StationaryCovariance {
         lower[r] = phi;
         variances[r] = 1;
         for (int order = r; order > 0; order--) {
-            double[] current = lower[order];
-            double partial = current[order - 1];
-            double room = 1 - partial * partial;
-            double[] below = new double[order - 1];
-            for (int i = 0; i < below.length; i++) {
-                below[i] = (current[i] + partial * current[order - 2 - i]) / room;
-            }
-            lower[order - 1] = below;
-            variances[order - 1] = variances[order] / room;
+            double partial = lower[order][order - 1];
+            lower[order - 1] = Stationarity.stepDown(lower[order]);
+            variances[order - 1] = variances[order] / (1 - partial * partial);
         }
         double[] gamma = new double[2 * r + 1];
         gamma[0] = variances[0];
@@ -100,14 +96,6 @@ final class StationaryCovariance {
             if (weights[l] != 0) {
                 sum += weights[l] * (gamma[Math.abs(lag - l)] + gamma[lag + l]);
             }
-        }
-        return sum;
-    }
-
-    private static double sumOfMagnitudes(double[] weights) {
-        double sum = 0;
-        for (double weight : weights) {
-            sum += Math.abs(weight);
         }
         return sum;
     }
@@ -159,12 +147,12 @@ final class StationaryCovariance {
             if (i + 1 < r) {
                 a[i][i + 1] += 1;
             }
-            for (int j = 0; j < r; j++) {
-                p[i][j] = noise[i] * noise[j];
-            }
+            Vectors.addScaled(p[i], noise[i], noise);
         }
         for (int step = 0; step < MAX_DOUBLINGS; step++) {
-            double[][] added = times(times(a, p), transposed(a));
+            double[][] transposed =
+                    new Array2DRowRealMatrix(a, false).transpose().getData();
+            double[][] added = times(times(a, p), transposed);
             double largest = 0;
             for (int i = 0; i < r; i++) {
                 for (int j = 0; j < r; j++) {
@@ -185,24 +173,11 @@ final class StationaryCovariance {
         double[][] product = new double[n][n];
         for (int i = 0; i < n; i++) {
             for (int k = 0; k < n; k++) {
-                double factor = a[i][k];
-                if (factor != 0) {
-                    for (int j = 0; j < n; j++) {
-                        product[i][j] += factor * b[k][j];
-                    }
+                if (a[i][k] != 0) {
+                    Vectors.addScaled(product[i], a[i][k], b[k]);
                 }
             }
         }
         return product;
-    }
-
-    private static double[][] transposed(double[][] a) {
-        double[][] result = new double[a.length][a.length];
-        for (int i = 0; i < a.length; i++) {
-            for (int j = 0; j < a.length; j++) {
-                result[j][i] = a[i][j];
-            }
-        }
-        return result;
     }
 }

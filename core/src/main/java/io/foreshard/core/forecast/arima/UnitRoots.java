@@ -1,5 +1,7 @@
 package io.foreshard.core.forecast.arima;
 
+import java.util.Arrays;
+
 /**
  * How often a series must be differenced. Pure functions.
  *
@@ -52,9 +54,7 @@ final class UnitRoots {
         int half = period / 2;
         int count = series.length - 2 * half;
         double[] detrended = new double[Math.max(0, count)];
-        for (int t = 0; t < detrended.length; t++) {
-            detrended[t] = series[t + half] - centeredAverage(series, t + half, period);
-        }
+        Arrays.setAll(detrended, t -> series[t + half] - centeredAverage(series, t + half, period));
         double[] season = new double[period];
         int[] seen = new int[period];
         for (int t = 0; t < detrended.length; t++) {
@@ -62,9 +62,7 @@ final class UnitRoots {
             seen[t % period]++;
         }
         double[] remainder = new double[detrended.length];
-        for (int t = 0; t < detrended.length; t++) {
-            remainder[t] = detrended[t] - season[t % period] / seen[t % period];
-        }
+        Arrays.setAll(remainder, t -> detrended[t] - season[t % period] / seen[t % period]);
         double all = Differences.deviation(detrended);
         double left = Differences.deviation(remainder);
         return all > 0 ? Math.max(0, 1 - left * left / (all * all)) : 0;

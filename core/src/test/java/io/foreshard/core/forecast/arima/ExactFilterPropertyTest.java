@@ -104,9 +104,9 @@ class ExactFilterPropertyTest {
         for (int t = 0; t < length; t++) {
             shocks[t] = random.nextGaussian();
             series[t] = model.constant()
-                    - model.autoregression().tail(series, t, 0)
+                    - model.autoregression().tail(series, t)
                     + shocks[t]
-                    + model.movingAverage().tail(shocks, t, 0);
+                    + model.movingAverage().tail(shocks, t);
         }
         return series;
     }

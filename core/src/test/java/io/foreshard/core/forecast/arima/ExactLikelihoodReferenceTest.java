@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,20 +16,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ExactLikelihoodReferenceTest {
 
+    /** Those without regressors; one that has time for its regressor is the reference for a drift. */
     static Stream<ReferenceCases.Case> cases() {
-        return ReferenceCases.read("arima_ml.csv");
+        return ReferenceCases.read("arima_ml.csv").filter(c -> c.values("xreg").length == 0);
     }
 
     @ParameterizedTest
     @MethodSource("cases")
     void exactLikelihoodFindsWhatRFinds(ReferenceCases.Case expected) {
-        ArimaRegression regression = fit(expected);
-        ArimaModel model = regression.errors();
+        ArimaModel model = fit(expected);
         double[] coefficients = expected.values("coef");
         double[] found = Stream.of(
-                        model.coefficients(),
-                        model.order().mean() ? new double[] {model.mean()} : new double[0],
-                        regression.coefficients())
+                        model.coefficients(), model.order().mean() ? new double[] {model.mean()} : new double[0])
                 .flatMapToDouble(Arrays::stream)
                 .toArray();
         assertEquals(coefficients.length, found.length);
@@ -43,8 +42,7 @@ class ExactLikelihoodReferenceTest {
     @MethodSource("cases")
     void forecastsAndTheirIntervalsAreThoseOfR(ReferenceCases.Case expected) {
         double[] series = expected.values("series");
-        ArimaForecast forecast =
-                fit(expected).forecast(series, rows(expected, "xreg", series.length), rows(expected, "future", 12));
+        ArimaForecast forecast = KalmanForecast.of(fit(expected), series, 12);
         for (int h = 0; h < 12; h++) {
             double mean = expected.values("forecast")[h];
             double half = 1.96 * expected.values("se")[h];
@@ -58,7 +56,8 @@ class ExactLikelihoodReferenceTest {
 
     @Test
     void aDriftIsTheCoefficientOfTime() {
-        ReferenceCases.Case expected = cases().filter(c -> c.name().equals("www_arima110_drift"))
+        ReferenceCases.Case expected = ReferenceCases.read("arima_ml.csv")
+                .filter(c -> c.name().equals("www_arima110_drift"))
                 .findFirst()
                 .orElseThrow();
         double[] series = expected.values("series");
@@ -75,22 +74,23 @@ class ExactLikelihoodReferenceTest {
         }
     }
 
-    private static ArimaRegression fit(ReferenceCases.Case expected) {
-        double[] series = expected.values("series");
-        return ArimaRegression.fit(series, rows(expected, "xreg", series.length), expected.order())
-                .orElseThrow();
+    @Test
+    void missingValuesKeepTheDrift() {
+        SplittableRandom random = new SplittableRandom(6);
+        double[] series = new double[200];
+        for (int t = 1; t < series.length; t++) {
+            series[t] = series[t - 1] + 2 + random.nextGaussian();
+        }
+        for (int t = 20; t < 190; t += 9) {
+            series[t] = Double.NaN;
+        }
+        ArimaModel model =
+                ExactLikelihood.fit(series, ArimaOrder.of(0, 1, 0, true)).orElseThrow();
+        assertEquals(series[199] / 199, model.mean(), 1e-4);
     }
 
-    /** R writes columns. */
-    private static double[][] rows(ReferenceCases.Case expected, String field, int count) {
-        double[] columns = expected.values(field);
-        double[][] rows = new double[count][columns.length / count];
-        for (int t = 0; t < count; t++) {
-            for (int k = 0; k < rows[t].length; k++) {
-                rows[t][k] = columns[k * count + t];
-            }
-        }
-        return rows;
+    private static ArimaModel fit(ReferenceCases.Case expected) {
+        return ExactLikelihood.fit(expected.values("series"), expected.order()).orElseThrow();
     }
 
     private static void assertRelative(double expected, double actual, double relative, String what) {
