@@ -1,12 +1,9 @@
 package io.foreshard.core.forecast.series;
 
 import io.foreshard.core.forecast.arima.ArimaFilter;
-import io.foreshard.core.forecast.arima.ArimaForecast;
 import io.foreshard.core.forecast.arima.ArimaModel;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
-import java.util.Arrays;
-import java.util.stream.IntStream;
 
 /** A fitted ARIMA model that follows the series. Not thread-safe. */
 final class ArimaComponent extends Component {
@@ -23,21 +20,6 @@ final class ArimaComponent extends Component {
         super(CODE, "arima");
         this.model = model;
         this.filter = filter;
-    }
-
-    /** Standard deviations of the coming values. */
-    double[] deviations(int horizon) {
-        return Arrays.stream(filter.forecast(horizon).variances())
-                .map(Math::sqrt)
-                .toArray();
-    }
-
-    /** Standard deviations of the sums of the first coming values. */
-    double[] sumDeviations(int horizon) {
-        ArimaForecast forecast = filter.forecast(horizon);
-        return IntStream.rangeClosed(1, horizon)
-                .mapToDouble(steps -> Math.sqrt(forecast.sumVariance(steps)))
-                .toArray();
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.foreshard.core.forecast.series;
 
+import java.util.Arrays;
+import org.apache.commons.math3.util.ArithmeticUtils;
+import org.apache.commons.math3.util.MathArrays;
+
 /**
  * Lets components that were fitted to the first values of a series follow the others: every one-step error, and the paths
  * from some origins. Used once.
@@ -38,13 +42,18 @@ final class Backtest {
         this.oneProducts = new double[k][k];
         this.pathProducts = new double[k][k];
         run(components, horizon, bounds);
+        for (int i = 0; i < k; i++) {
+            for (int j = 0; j <= i; j++) {
+                oneProducts[i][j] = oneProduct(i, j);
+                oneProducts[j][i] = oneProducts[i][j];
+                pathProducts[i][j] = pathProduct(i, j);
+                pathProducts[j][i] = pathProducts[i][j];
+            }
+        }
     }
 
     private void run(Component[] components, int horizon, Bounds bounds) {
-        Tail tail = Tail.of(reach(components), bounds);
-        for (int t = Math.max(0, start - tail.reach()); t < start; t++) {
-            tail.push(series[t]);
-        }
+        Tail tail = Tail.before(series, start, components, bounds);
         for (int t = start; t < series.length; t++) {
             if ((t - start) % stride == 0) {
                 double[][] path = paths[(t - start) / stride];
@@ -60,50 +69,34 @@ final class Backtest {
             }
             tail.push(series[t]);
         }
-        sumOneProducts();
-        sumPathProducts();
     }
 
-    static int reach(Component[] components) {
-        int reach = 1;
-        for (Component component : components) {
-            reach = Math.max(reach, component.reach());
-        }
-        return reach;
-    }
-
-    private void sumOneProducts() {
+    /** The mean product of two components' errors one step ahead. */
+    private double oneProduct(int i, int j) {
+        double mean = 0;
         for (int t = 0; t < held; t++) {
-            double y = series[start + t];
-            for (int i = 0; i < ones.length; i++) {
-                for (int j = 0; j <= i; j++) {
-                    oneProducts[i][j] += (y - ones[i][t]) * (y - ones[j][t]) / held;
-                }
-            }
+            mean += (series[start + t] - ones[i][t]) * (series[start + t] - ones[j][t]) / held;
         }
-        mirror(oneProducts);
+        return mean;
     }
 
-    private void sumPathProducts() {
+    /** The same along all paths. */
+    private double pathProduct(int i, int j) {
+        double sum = 0;
         int count = 0;
         for (int o = 0; o < paths.length; o++) {
-            double[][] path = paths[o];
-            count += path[0].length;
-            for (int h = 0; h < path[0].length; h++) {
+            count += paths[o][i].length;
+            for (int h = 0; h < paths[o][i].length; h++) {
                 double y = series[at(o, h)];
-                for (int i = 0; i < path.length; i++) {
-                    for (int j = 0; j <= i; j++) {
-                        pathProducts[i][j] += (y - path[i][h]) * (y - path[j][h]);
-                    }
-                }
+                sum += (y - paths[o][i][h]) * (y - paths[o][j][h]);
             }
         }
-        for (double[] row : pathProducts) {
-            for (int j = 0; j < row.length; j++) {
-                row[j] /= Math.max(1, count);
-            }
-        }
-        mirror(pathProducts);
+        return sum / Math.max(1, count);
+    }
+
+    /** The values from an origin on, less the means that were forecast for them. */
+    double[] errors(int origin, double[] means) {
+        return MathArrays.ebeSubtract(Arrays.copyOfRange(series, at(origin, 0), at(origin, means.length)), means);
     }
 
     /** The index in the series of a step of a path. */
@@ -111,23 +104,11 @@ final class Backtest {
         return start + origin * stride + step;
     }
 
-    private static void mirror(double[][] lower) {
-        for (int i = 0; i < lower.length; i++) {
-            for (int j = 0; j < i; j++) {
-                lower[j][i] = lower[i][j];
-            }
-        }
-    }
-
     private static int coprime(int from, int season) {
         int candidate = from;
-        while (greatestCommonDivisor(candidate, season) > 1) {
+        while (ArithmeticUtils.gcd(candidate, season) > 1) {
             candidate++;
         }
         return candidate;
-    }
-
-    private static int greatestCommonDivisor(int a, int b) {
-        return b == 0 ? a : greatestCommonDivisor(b, a % b);
     }
 }

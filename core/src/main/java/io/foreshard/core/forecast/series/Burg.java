@@ -1,5 +1,7 @@
 package io.foreshard.core.forecast.series;
 
+import org.apache.commons.math3.stat.StatUtils;
+
 /**
  * Autoregression of values about zero by Burg's method (Burg 1975): reflection coefficients minimize the squared forward
  * and backward errors, hence it is stationary always. The order is the one of the smallest corrected AIC (Hurvich and Tsai
@@ -21,10 +23,7 @@ record Burg(double[] weights, double criterion) {
         int n = values.length;
         double[] forward = values.clone();
         double[] backward = values.clone();
-        double variance = 0;
-        for (double value : values) {
-            variance += value * value / n;
-        }
+        double variance = StatUtils.sumSq(values) / Math.max(1, n);
         double least = Math.max(Double.MIN_NORMAL, MIN_SHARE * variance);
         double[] weights = new double[0];
         Burg best = new Burg(weights, criterion(n, Math.max(least, variance), parameters + 1));

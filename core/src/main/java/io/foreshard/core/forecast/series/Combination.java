@@ -1,5 +1,6 @@
 package io.foreshard.core.forecast.series;
 
+import io.foreshard.core.forecast.arima.Vectors;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
@@ -46,7 +47,7 @@ final class Combination {
     }
 
     /** Of the small components alone if that is asked for, or if they lose little against all. */
-    static Combination frugal(Backtest test, boolean[] small, boolean always) {
+    static Combination frugal(Backtest test, int[] small, boolean always) {
         Combination all = of(test);
         Combination few = some(test, some(test, small).heaviest(MAX_FRUGAL));
         boolean near = Stacking.value(test.oneProducts, few.ones) <= FRUGAL * Stacking.value(test.oneProducts, all.ones)
@@ -55,7 +56,7 @@ final class Combination {
         return always || near ? few : all;
     }
 
-    private static Combination some(Backtest test, boolean[] chosen) {
+    private static Combination some(Backtest test, int[] chosen) {
         return of(
                 test,
                 Stacking.solve(test.oneProducts, ONE_RIDGE, chosen),
@@ -63,20 +64,19 @@ final class Combination {
     }
 
     /** The components of the largest weights, now and far ahead together. */
-    private boolean[] heaviest(int most) {
-        double[] weights = IntStream.range(0, ones.length)
-                .mapToDouble(i -> ones[i] + paths[i])
-                .toArray();
-        double[] sorted = weights.clone();
-        Arrays.sort(sorted);
+    private int[] heaviest(int most) {
+        double[] sorted =
+                IntStream.range(0, size()).mapToDouble(this::weight).sorted().toArray();
         double least = sorted[Math.max(0, sorted.length - most)];
-        boolean[] heaviest = new boolean[weights.length];
-        int found = 0;
-        for (int i = 0; i < weights.length; i++) {
-            heaviest[i] = weights[i] > 0 && weights[i] >= least && found < most;
-            found += heaviest[i] ? 1 : 0;
-        }
-        return heaviest;
+        return Arrays.stream(used()).filter(i -> weight(i) >= least).limit(most).toArray();
+    }
+
+    private double weight(int component) {
+        return ones[component] + paths[component];
+    }
+
+    int size() {
+        return ones.length;
     }
 
     private static Combination of(Backtest test, float[] ones, float[] paths) {
@@ -97,28 +97,20 @@ final class Combination {
     }
 
     /** The components that count now or far ahead. */
-    boolean[] used() {
-        boolean[] used = new boolean[ones.length];
-        for (int i = 0; i < used.length; i++) {
-            used[i] = ones[i] > 0 || paths[i] > 0;
-        }
-        return used;
+    int[] used() {
+        return IntStream.range(0, size()).filter(i -> weight(i) > 0).toArray();
     }
 
     /** Without those that never count. */
-    Combination pruned(boolean[] used) {
-        int[] kept = IntStream.range(0, used.length).filter(i -> used[i]).toArray();
+    Combination pruned() {
+        int[] kept = used();
         float[] keptOnes = new float[kept.length];
         float[] keptPaths = new float[kept.length];
-        double[][] keptProducts = new double[kept.length][kept.length];
         for (int i = 0; i < kept.length; i++) {
             keptOnes[i] = ones[kept[i]];
             keptPaths[i] = paths[kept[i]];
-            for (int j = 0; j < kept.length; j++) {
-                keptProducts[i][j] = products[kept[i]][kept[j]];
-            }
         }
-        return new Combination(keptOnes, keptPaths, keptProducts, gain);
+        return new Combination(keptOnes, keptPaths, Stacking.among(products, kept), gain);
     }
 
     /** The component of the largest weight in the next value. */
@@ -130,12 +122,13 @@ final class Combination {
         return heaviest;
     }
 
-    double next(double[][] means, int column) {
-        double sum = 0;
+    /** As {@link #next} for many values, whose means are given by component and value. */
+    double[] eachNext(double[][] means) {
+        double[] sums = new double[means[0].length];
         for (int i = 0; i < ones.length; i++) {
-            sum += ones[i] * means[i][column];
+            Vectors.addScaled(sums, ones[i], means[i]);
         }
-        return sum;
+        return sums;
     }
 
     double next(double[] means) {
@@ -181,7 +174,7 @@ final class Combination {
         Rounding.writeAll(out, paths);
         for (int i = 0; i < ones.length; i++) {
             for (int j = 0; j <= i; j++) {
-                Rounding.write(out, (float) products[i][j]);
+                out.float24(products[i][j]);
             }
         }
     }
@@ -194,7 +187,7 @@ final class Combination {
         double[][] products = new double[k][k];
         for (int i = 0; i < k; i++) {
             for (int j = 0; j <= i; j++) {
-                products[i][j] = Rounding.read(in);
+                products[i][j] = in.float24();
                 products[j][i] = products[i][j];
             }
         }

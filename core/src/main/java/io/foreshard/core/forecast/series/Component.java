@@ -31,6 +31,15 @@ abstract class Component {
         return 1;
     }
 
+    /** How many of the latest values any of them reads. */
+    static int reach(Component[] components) {
+        int reach = 1;
+        for (Component component : components) {
+            reach = Math.max(reach, component.reach());
+        }
+        return reach;
+    }
+
     /** About how many numbers it keeps. */
     abstract int size();
 

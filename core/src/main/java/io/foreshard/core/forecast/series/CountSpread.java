@@ -85,9 +85,7 @@ final class CountSpread extends Spread {
         out.float32(onePhi);
         out.float32(pathPhi);
         out.float16(zeros);
-        for (float phi : sumPhis) {
-            out.float16(phi);
-        }
+        Rounding.writeCoarse(out, sumPhis);
     }
 
     static CountSpread read(PackedInput in) {

@@ -1,6 +1,6 @@
 package io.foreshard.core.forecast.series;
 
-import java.util.Arrays;
+import org.apache.commons.math3.util.MathArrays;
 
 /** Reads the overdispersion and the certain zeros of counts off a backtest, by moments. Used once. */
 final class CountSpreadFit {
@@ -24,16 +24,10 @@ final class CountSpreadFit {
 
     CountSpread fit() {
         double onePhi = phi(paths.ones, paths.oneMeans);
-        double pathPhi = phi(flat(paths.errors), flat(paths.means));
-        double[] sums = Arrays.stream(paths.sumOverdispersions(pathPhi))
-                .map(phi -> Math.min(MAX_PHI, phi))
-                .toArray();
-        return new CountSpread(
-                paths.horizon,
-                (float) onePhi,
-                (float) pathPhi,
-                Spread.at(Spread.sumKnotSteps(paths.horizon), sums),
-                Rounding.coarse(zeros(onePhi)));
+        double pathPhi = phi(MathArrays.concatenate(paths.errors), MathArrays.concatenate(paths.means));
+        double[] sumPhis = paths.sumOverdispersions(pathPhi);
+        float[] knots = Spread.at(Spread.sumKnotSteps(paths.horizon), step -> Math.min(MAX_PHI, sumPhis[step]));
+        return new CountSpread(paths.horizon, (float) onePhi, (float) pathPhi, knots, Rounding.coarse(zeros(onePhi)));
     }
 
     /** {@code Σ(e² − μ) / Σμ²}, with a little prior. */
@@ -87,9 +81,5 @@ final class CountSpreadFit {
         double own = Math.max(0, phi * (1 - share) - share);
         double zero = own > 1e-6 ? Math.pow(1 + own * m, -1 / own) : Math.exp(-m);
         return share + (1 - share) * zero;
-    }
-
-    private static double[] flat(double[][] rows) {
-        return Arrays.stream(rows).flatMapToDouble(Arrays::stream).toArray();
     }
 }

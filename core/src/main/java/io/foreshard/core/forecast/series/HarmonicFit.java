@@ -1,6 +1,8 @@
 package io.foreshard.core.forecast.series;
 
 import io.foreshard.core.forecast.arima.Cholesky;
+import io.foreshard.core.forecast.arima.Vectors;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -50,15 +52,7 @@ final class HarmonicFit {
         double[] row = new double[cross.length];
         for (; next < upTo; next++) {
             fill(row, next);
-            double y = series[next] - origin;
-            for (int i = 0; i < row.length; i++) {
-                double ri = row[i];
-                double[] gi = gram[i];
-                for (int j = 0; j <= i; j++) {
-                    gi[j] += ri * row[j];
-                }
-                cross[i] += ri * y;
-            }
+            Vectors.addRow(gram, cross, row, series[next] - origin, 1);
         }
     }
 
@@ -98,44 +92,20 @@ final class HarmonicFit {
 
     private float[] weights() {
         int k = cross.length;
-        double[][] matrix = new double[k][];
         double[] solution = cross.clone();
-        for (int i = 0; i < k; i++) {
-            matrix[i] = gram[i].clone();
-            matrix[i][i] += i == 0 ? 0 : RIDGE * next;
-        }
-        float[] weights = new float[k - 2];
-        if (Cholesky.solve(matrix, solution)) {
-            for (int i = 0; i < weights.length; i++) {
-                weights[i] = Rounding.round(solution[2 + i]);
-            }
-        }
-        return weights;
+        boolean solved = Cholesky.solve(Vectors.withRidge(gram, k, i -> i == 0 ? 0 : RIDGE * next), solution);
+        return solved ? Rounding.roundAll(Arrays.copyOfRange(solution, 2, k)) : new float[k - 2];
     }
 
     private double[] withoutHarmonics(float[] weights) {
+        double[] row = new double[cross.length];
+        double[] coefficients = new double[cross.length];
+        Arrays.setAll(coefficients, i -> i < 2 ? 0 : weights[i - 2]);
         double[] left = new double[next];
         for (int t = 0; t < next; t++) {
-            left[t] = series[t] - origin;
-        }
-        int from = 0;
-        for (double[][] table : tables) {
-            double[] profile = profile(table, weights, from);
-            from += table[0].length;
-            for (int t = 0; t < next; t++) {
-                left[t] -= profile[t % profile.length];
-            }
+            fill(row, t);
+            left[t] = series[t] - origin - Vectors.dot(row, coefficients);
         }
         return left;
-    }
-
-    private static double[] profile(double[][] table, float[] weights, int from) {
-        double[] profile = new double[table.length];
-        for (int slot = 0; slot < profile.length; slot++) {
-            for (int j = 0; j < table[slot].length; j++) {
-                profile[slot] += table[slot][j] * weights[from + j];
-            }
-        }
-        return profile;
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.core.forecast.series;
 
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.Arrays;
 
 /**
  * Trend and harmonics of each season, with an autoregression of their errors (dynamic harmonic regression: Young, Pedregal
@@ -136,7 +137,7 @@ final class HarmonicRegression extends Component {
         }
         out.varint(trend.end);
         out.float32(trend.level);
-        Rounding.write(out, trend.slope);
+        out.float24(trend.slope);
         Rounding.writeAll(out, weights);
         out.varint(errorWeights.length);
         Rounding.writeAll(out, errorWeights);
@@ -148,11 +149,9 @@ final class HarmonicRegression extends Component {
 
     static HarmonicRegression read(PackedInput in) {
         int[] seasons = new int[in.count(MAX_SEASONS)];
-        for (int i = 0; i < seasons.length; i++) {
-            seasons[i] = Math.max(2, in.count(SeriesOptions.MAX_SEASON));
-        }
+        Arrays.setAll(seasons, i -> Math.max(2, in.count(SeriesOptions.MAX_SEASON)));
         Harmonics harmonics = new Harmonics(seasons);
-        Trend trend = new Trend(in.varint(), (float) in.float32(), Rounding.read(in));
+        Trend trend = new Trend(in.varint(), (float) in.float32(), (float) in.float24());
         float[] weights = Rounding.readAll(in, harmonics.columns());
         float[] errorWeights = Rounding.readAll(in, in.count(ERROR_LAGS));
         HarmonicRegression read = new HarmonicRegression(harmonics, trend, weights, errorWeights);

@@ -1,6 +1,7 @@
 package io.foreshard.core.forecast.series;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Sines and cosines of the harmonics of seasons, each frequency once: what a shorter season has already is left out of a
@@ -16,7 +17,6 @@ final class Harmonics {
     private static final int WITH_NEIGHBOURS = 3;
 
     private final int[] seasons;
-    private final int columns;
 
     /** By season and harmonic, from harmonic 1 at index 1 on, whether it is a column. */
     private final boolean[][] chosen;
@@ -25,12 +25,9 @@ final class Harmonics {
     Harmonics(int[] seasons) {
         this.seasons = seasons;
         this.chosen = new boolean[seasons.length][];
-        int count = 0;
         for (int s = 0; s < seasons.length; s++) {
             chosen[s] = choose(s);
-            count += columns(s);
         }
-        this.columns = count;
     }
 
     private boolean[] choose(int s) {
@@ -73,7 +70,7 @@ final class Harmonics {
 
     /** Of all seasons. */
     int columns() {
-        return columns;
+        return IntStream.range(0, seasons.length).map(this::columns).sum();
     }
 
     /** Of one season: two for a harmonic, one for that of two steps, whose sine is zero. */

@@ -38,8 +38,7 @@ abstract class LagComponent extends Component {
     @Override
     final void path(Tail tail, double[] means) {
         int reach = tail.reach();
-        double[] values = new double[reach + means.length];
-        tail.copyTo(values);
+        double[] values = tail.extended(means.length);
         for (int h = 0; h < means.length; h++) {
             means[h] = Math.max(-MAX_MEAN, Math.min(MAX_MEAN, at(values, reach + h)));
             values[reach + h] = means[h];

@@ -1,7 +1,9 @@
 package io.foreshard.core.forecast.series;
 
 import io.foreshard.core.forecast.arima.Cholesky;
+import io.foreshard.core.forecast.arima.Vectors;
 import java.util.Arrays;
+import org.apache.commons.math3.util.MathArrays;
 
 /**
  * Second moments of a series with its own lags, discounted, gathered once from the oldest value on and solved at any
@@ -53,15 +55,8 @@ final class LagMoments {
             for (int j = 0; j < k; j++) {
                 row[j] = regressand(next - lags[j]);
             }
-            for (int i = 0; i < k; i++) {
-                double wi = weight * row[i];
-                double[] gi = gram[i];
-                for (int j = 0; j <= i; j++) {
-                    gi[j] += wi * row[j];
-                }
-                cross[i] += wi * y;
-                sums[i] += wi;
-            }
+            Vectors.addRow(gram, cross, row, y, weight);
+            Vectors.addScaled(sums, weight, row);
             sum += weight * y;
             weights += weight;
             weight *= growth;
@@ -116,9 +111,7 @@ final class LagMoments {
         double add = ridge * Math.max(trace / k, leastSquares());
         for (int i = 0; i <= k; i++) {
             a[i][i] += i < k ? add : 0;
-            for (int j = 0; j <= i; j++) {
-                a[i][j] *= scale;
-            }
+            MathArrays.scaleInPlace(scale, a[i]);
         }
         return new AdaptiveRegression(lags, (float) origin, differenced, RecursiveLeastSquares.of(a, b, 1 / growth));
     }
@@ -134,10 +127,9 @@ final class LagMoments {
     }
 
     private LagRegression regression(double[] b, double scale) {
-        float[] rounded = new float[b.length];
+        float[] rounded = Rounding.roundAll(b);
         double constant = sum * scale + origin;
         for (int i = 0; i < b.length; i++) {
-            rounded[i] = Rounding.round(b[i]);
             constant -= rounded[i] * (sums[i] * scale + origin);
         }
         return new LagRegression(lags, rounded, (float) constant, differenced);

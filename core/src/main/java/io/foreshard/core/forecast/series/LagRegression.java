@@ -22,27 +22,17 @@ final class LagRegression extends LagComponent {
         this.constant = constant;
     }
 
-    /** Weights of the lags; not to be changed. */
-    float[] weights() {
-        return weights;
-    }
-
     static LagRegression read(PackedInput in) {
         boolean differenced = in.flag();
         int[] lags = readLags(in);
-        float[] weights = new float[lags.length];
-        for (int j = 0; j < weights.length; j++) {
-            weights[j] = Rounding.read(in);
-        }
+        float[] weights = Rounding.readAll(in, lags.length);
         return new LagRegression(lags, weights, (float) in.float32(), differenced);
     }
 
     @Override
     void writeTo(PackedOutput out) {
         writeLags(out);
-        for (float weight : weights) {
-            Rounding.write(out, weight);
-        }
+        Rounding.writeAll(out, weights);
         out.float32(constant);
     }
 

@@ -1,5 +1,9 @@
 package io.foreshard.core.forecast.series;
 
+import java.util.Arrays;
+import org.apache.commons.math3.stat.StatUtils;
+import org.apache.commons.math3.util.MathArrays;
+
 /**
  * Errors of a combination in a backtest: one step ahead, and along the paths from each origin. Immutable; the arrays are not
  * to be changed.
@@ -30,42 +34,26 @@ final class PathErrors {
 
     PathErrors(Backtest test, Combination combination, int horizon) {
         this.horizon = horizon;
-        this.errors = new double[test.paths.length][];
-        this.means = new double[test.paths.length][];
-        this.ones = new double[test.held];
-        this.oneMeans = new double[test.held];
-        for (int o = 0; o < errors.length; o++) {
-            means[o] = combination.path(test.paths[o]);
-            errors[o] = new double[means[o].length];
-            for (int h = 0; h < errors[o].length; h++) {
-                errors[o][h] = test.series[test.at(o, h)] - means[o][h];
-            }
-        }
-        for (int t = 0; t < ones.length; t++) {
-            oneMeans[t] = combination.next(test.ones, t);
-            ones[t] = test.series[test.start + t] - oneMeans[t];
-        }
+        this.means = Arrays.stream(test.paths).map(combination::path).toArray(double[][]::new);
+        this.errors = new double[means.length][];
+        Arrays.setAll(errors, origin -> test.errors(origin, means[origin]));
+        this.oneMeans = combination.eachNext(test.ones);
+        this.ones = test.errors(0, oneMeans);
     }
 
     /** Root mean squares by step, over neighbouring steps too, and a little of the overall one. */
     double[] scales() {
         double[] sums = new double[horizon];
         double[] counts = new double[horizon];
-        double all = 0;
-        double count = 0;
         for (double[] path : errors) {
             for (int h = 0; h < path.length; h++) {
                 sums[h] += path[h] * path[h];
                 counts[h]++;
-                all += path[h] * path[h];
-                count++;
             }
         }
-        double prior = count > 0 ? all / count : 0;
+        double prior = meanSquare(MathArrays.concatenate(errors));
         double[] scales = new double[horizon];
-        for (int h = 0; h < horizon; h++) {
-            scales[h] = Math.sqrt(pooled(sums, counts, h, prior));
-        }
+        Arrays.setAll(scales, h -> Math.sqrt(pooled(sums, counts, h, prior)));
         return scales;
     }
 
@@ -108,9 +96,7 @@ final class PathErrors {
             }
         }
         double[] phis = new double[horizon];
-        for (int h = 0; h < horizon; h++) {
-            phis[h] = Math.max(0, pooled(excess, squares, h, prior));
-        }
+        Arrays.setAll(phis, h -> Math.max(0, pooled(excess, squares, h, prior)));
         return phis;
     }
 
@@ -181,10 +167,6 @@ final class PathErrors {
     }
 
     private static double meanSquare(double[] values) {
-        double sum = 0;
-        for (double value : values) {
-            sum += value * value;
-        }
-        return values.length == 0 ? 0 : sum / values.length;
+        return values.length == 0 ? 0 : StatUtils.sumSq(values) / values.length;
     }
 }

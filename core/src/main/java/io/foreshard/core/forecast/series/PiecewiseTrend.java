@@ -1,5 +1,6 @@
 package io.foreshard.core.forecast.series;
 
+import io.foreshard.core.forecast.arima.Vectors;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -36,17 +37,16 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
     static PiecewiseTrend fit(double[] series, boolean bent, int maxErrorLags, int spent) {
         int[] changes = changes(bent ? series.length : 0);
         double[][] columns = columns(series.length, changes);
-        Elimination plain = eliminate(columns, series);
+        double[][] gram = Vectors.gram(columns);
         double[] strengths = changes.length == 0 ? STRAIGHT : STRENGTHS;
         PiecewiseTrend best = null;
         for (double strength : strengths) {
-            double[] rough = residuals(series, columns, plain.solve(strength).coefficients());
+            double[] rough = residuals(
+                    series, columns, solve(gram, columns, series, strength).coefficients());
             double rho = firstOrder(rough);
             double[][] filtered = new double[columns.length][];
-            for (int i = 0; i < columns.length; i++) {
-                filtered[i] = filter(columns[i], rho);
-            }
-            Elimination.Solved solved = eliminate(filtered, filter(series, rho)).solve(strength);
+            Arrays.setAll(filtered, i -> filter(columns[i], rho));
+            PartialRidge solved = solve(Vectors.gram(filtered), filtered, filter(series, rho), strength);
             PiecewiseTrend trend = of(series, columns, changes, solved, maxErrorLags, spent);
             best = best == null || trend.errors.criterion() < best.errors.criterion() ? trend : best;
         }
@@ -59,12 +59,7 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
     }
 
     private static PiecewiseTrend of(
-            double[] series,
-            double[][] columns,
-            int[] changes,
-            Elimination.Solved solved,
-            int maxErrorLags,
-            int spent) {
+            double[] series, double[][] columns, int[] changes, PartialRidge solved, int maxErrorLags, int spent) {
         int n = series.length;
         double[] c = solved.coefficients();
         double slope = c[1];
@@ -80,18 +75,14 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
 
     private static int[] changes(int length) {
         int[] changes = new int[length < MIN_FOR_CHANGES ? 0 : CHANGES];
-        for (int i = 0; i < changes.length; i++) {
-            changes[i] = (int) (CHANGES_SHARE * length * (i + 1) / CHANGES);
-        }
+        Arrays.setAll(changes, i -> (int) (CHANGES_SHARE * length * (i + 1) / CHANGES));
         return changes;
     }
 
     private static double[][] columns(int n, int[] changes) {
         double[][] columns = new double[2 + changes.length][n];
         Arrays.fill(columns[0], 1);
-        for (int t = 0; t < n; t++) {
-            columns[1][t] = (double) t / n;
-        }
+        Arrays.setAll(columns[1], t -> (double) t / n);
         for (int i = 0; i < changes.length; i++) {
             for (int t = changes[i] + 1; t < n; t++) {
                 columns[2 + i][t] = (double) (t - changes[i]) / n;
@@ -100,25 +91,8 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
         return columns;
     }
 
-    private static Elimination eliminate(double[][] columns, double[] series) {
-        int k = columns.length;
-        double[][] gram = new double[k][k];
-        double[] cross = new double[k];
-        for (int i = 0; i < k; i++) {
-            for (int j = 0; j <= i; j++) {
-                gram[i][j] = product(columns[i], columns[j]);
-            }
-            cross[i] = product(columns[i], series);
-        }
-        return Elimination.of(gram, cross, 2, k - 2, RIDGE * series.length);
-    }
-
-    private static double product(double[] a, double[] b) {
-        double sum = 0;
-        for (int i = 0; i < b.length; i++) {
-            sum += a[i] * b[i];
-        }
-        return sum;
+    private static PartialRidge solve(double[][] gram, double[][] columns, double[] series, double strength) {
+        return PartialRidge.solve(gram, Vectors.dots(columns, series), 2, RIDGE * series.length, strength);
     }
 
     /** {@code x_t − ρ x_(t−1)}, and of the first {@code √(1 − ρ²) x_0}, which holds the level where ρ is almost one. */
@@ -134,9 +108,7 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
     private static double[] residuals(double[] series, double[][] columns, double[] coefficients) {
         double[] residuals = series.clone();
         for (int i = 0; i < coefficients.length; i++) {
-            for (int t = 0; t < residuals.length; t++) {
-                residuals[t] -= coefficients[i] * columns[i][t];
-            }
+            Vectors.addScaled(residuals, -coefficients[i], columns[i]);
         }
         return residuals;
     }

@@ -21,27 +21,19 @@ final class Rounding {
     /** To 16 bits: 8 significant ones, relative error at most 2^-9. */
     static float coarse(double value) {
         float bounded = (float) Math.max(-MAX, Math.min(MAX, value));
-        return Float.intBitsToFloat((Float.floatToIntBits(bounded) + 0x8000) & 0xffff0000);
-    }
-
-    static void write(PackedOutput out, float rounded) {
-        out.float24(rounded);
-    }
-
-    static float read(PackedInput in) {
-        return (float) in.float24();
+        return (float) PackedOutput.rounded16(bounded);
     }
 
     static void writeAll(PackedOutput out, float[] rounded) {
         for (float value : rounded) {
-            write(out, value);
+            out.float24(value);
         }
     }
 
     static float[] readAll(PackedInput in, int count) {
         float[] values = new float[count];
         for (int i = 0; i < count; i++) {
-            values[i] = read(in);
+            values[i] = (float) in.float24();
         }
         return values;
     }

@@ -54,9 +54,7 @@ public final class SeriesForecast {
      */
     public double[] quantiles(double probability) {
         double[] quantiles = new double[each.length];
-        for (int h = 0; h < quantiles.length; h++) {
-            quantiles[h] = at(h).quantile(probability);
-        }
+        Arrays.setAll(quantiles, step -> at(step).quantile(probability));
         return quantiles;
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.core.forecast.series;
 import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,43 +24,31 @@ public final class SeriesForecaster {
     private final Component[] components;
     private final Combination combination;
     private final Spread spread;
-    private final Bounds bounds;
     private final Tail tail;
-    private final int horizon;
-    private final int season;
-
-    private final Scale scale;
+    private final Frame frame;
 
     private int slot;
 
     /** What the components expect of the next value, once that was asked for. */
     private double @Nullable [] expected;
 
-    private SeriesForecaster(Parts parts) {
-        this.components = parts.components;
-        this.combination = parts.combination;
-        this.spread = parts.spread;
-        this.bounds = parts.bounds;
-        this.tail = parts.tail;
-        this.horizon = parts.frame.horizon;
-        this.season = parts.frame.season;
-        this.scale = parts.frame.scale;
-        this.slot = parts.frame.slot;
+    /** @param slot of the next value */
+    SeriesForecaster(Frame frame, Component[] components, Combination combination, Spread spread, Tail tail, int slot) {
+        this.frame = frame;
+        this.components = components;
+        this.combination = combination;
+        this.spread = spread;
+        this.tail = tail;
+        this.slot = slot;
     }
-
-    /** What a forecaster is made of. */
-    @SuppressWarnings("ArrayRecordComponent") // handed from the fit to the forecaster, never compared
-    record Parts(
-            Component[] components, Combination combination, Spread spread, Bounds bounds, Tail tail, Frame frame) {}
 
     /**
      * What does not depend on a model.
      *
      * @param horizon steps that intervals are calibrated for
      * @param season the shortest one, 1 for none
-     * @param slot of the next value
      */
-    record Frame(int horizon, int season, Scale scale, int slot) {}
+    record Frame(int horizon, int season, Scale scale, Bounds bounds) {}
 
     /**
      * Fits a series.
@@ -68,7 +57,7 @@ public final class SeriesForecaster {
      * @throws IllegalArgumentException if a value is not finite; the message names its position
      */
     public static SeriesForecaster fit(double[] series, SeriesOptions options) {
-        return new SeriesForecaster(SeriesFit.fit(series, options));
+        return new SeriesFit(series, options).fit();
     }
 
     /** The name of the component of the largest weight. */
@@ -80,7 +69,7 @@ public final class SeriesForecaster {
     public SeriesForecast next() {
         double[] mean = {combination.next(means())};
         PredictiveDistribution[] each = {spread.next(mean[0], spreadSlot(0))};
-        return new SeriesForecast(mean, each, spread.sums(), scale);
+        return new SeriesForecast(mean, each, spread.sums(), frame.scale);
     }
 
     /** @param steps how many values ahead, 1 to {@value #MAX_STEPS} */
@@ -90,14 +79,14 @@ public final class SeriesForecaster {
         for (int h = 0; h < steps; h++) {
             each[h] = h == 0 ? spread.next(means[h], spreadSlot(h)) : spread.later(means[h], h, spreadSlot(h));
         }
-        return new SeriesForecast(means, each, spread.sums(), scale);
+        return new SeriesForecast(means, each, spread.sums(), frame.scale);
     }
 
     /** The means of {@link #forecast} alone, at a fraction of the price. */
     public double[] means(int steps) {
         double[] means = path(steps);
         for (int h = 0; h < steps; h++) {
-            means[h] = scale.from(means[h]);
+            means[h] = frame.scale.from(means[h]);
         }
         return means;
     }
@@ -109,7 +98,7 @@ public final class SeriesForecaster {
         double[][] paths = new double[components.length][steps];
         for (int i = 0; i < components.length; i++) {
             components[i].path(tail, paths[i]);
-            bounds.apply(paths[i]);
+            frame.bounds.apply(paths[i]);
         }
         return combination.path(paths);
     }
@@ -123,7 +112,7 @@ public final class SeriesForecaster {
         if (!Double.isFinite(value)) {
             throw new IllegalArgumentException("next value " + value + ": expected finite");
         }
-        take(scale.to(value));
+        take(frame.scale.to(value));
     }
 
     private void take(double value) {
@@ -133,9 +122,9 @@ public final class SeriesForecaster {
         for (Component component : components) {
             component.update(tail, value);
         }
-        bounds.take(value);
+        frame.bounds.take(value);
         tail.push(value);
-        slot = slot + 1 == season ? 0 : slot + 1;
+        slot = slot + 1 == frame.season ? 0 : slot + 1;
         expected = null;
     }
 
@@ -155,14 +144,14 @@ public final class SeriesForecaster {
         for (Component component : components) {
             component.skip(between);
         }
-        slot = (int) ((slot + between) % season);
+        slot = (int) ((slot + between) % frame.season);
         expected = null;
         takeZeros(end);
     }
 
     private void takeZeros(long count) {
         for (long i = 0; i < count; i++) {
-            take(scale.to(0));
+            take(frame.scale.to(0));
         }
     }
 
@@ -179,7 +168,7 @@ public final class SeriesForecaster {
             component.turn(slots);
         }
         tail.turn(slots);
-        slot = Math.floorMod(slot + slots, season);
+        slot = Math.floorMod(slot + slots, frame.season);
         expected = null;
     }
 
@@ -190,14 +179,14 @@ public final class SeriesForecaster {
         }
         double[] means = new double[components.length];
         for (int i = 0; i < means.length; i++) {
-            means[i] = bounds.apply(components[i].next(tail));
+            means[i] = frame.bounds.apply(components[i].next(tail));
         }
         expected = means;
         return means;
     }
 
     private int spreadSlot(int step) {
-        return (slot + step) % season;
+        return (slot + step) % frame.season;
     }
 
     /** Recent squared errors, as a share of those at the fit: 1 for a model that holds, up to 9. */
@@ -211,7 +200,7 @@ public final class SeriesForecaster {
      * @param age values taken since, 0 for the latest
      */
     public void addLate(double addend, long age) {
-        tail.add(age, addend / scale.unit());
+        tail.add(age, addend / frame.scale.unit());
         expected = null;
     }
 
@@ -225,11 +214,11 @@ public final class SeriesForecaster {
     /** Appends what {@link #toBytes} stores. */
     public void writeTo(PackedOutput out) {
         out.bits(VERSION, 4);
-        out.varint(horizon);
-        out.varint(season);
+        out.varint(frame.horizon);
+        out.varint(frame.season);
         out.varint(slot);
-        scale.writeTo(out);
-        bounds.writeTo(out);
+        frame.scale.writeTo(out);
+        frame.bounds.writeTo(out);
         spread.writeTo(out);
         combination.writeTo(out);
         for (Component component : components) {
@@ -246,10 +235,7 @@ public final class SeriesForecaster {
 
     /** Resumes what {@link #writeTo} appended. */
     public static SeriesForecaster readFrom(PackedInput in) {
-        long version = in.bits(4);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("series state of version " + version + ": expected " + VERSION);
-        }
+        in.version(4, VERSION, "series state");
         int horizon = in.count(SeriesOptions.MAX_STEPS);
         int season = in.count(SeriesOptions.MAX_SEASON);
         int slot = in.count(Math.max(0, season - 1));
@@ -260,16 +246,14 @@ public final class SeriesForecaster {
         Bounds bounds = Bounds.readFrom(in);
         Spread spread = Spread.readFrom(in);
         Combination combination = Combination.readFrom(in);
-        Component[] components = new Component[combination.used().length];
-        for (int i = 0; i < components.length; i++) {
-            components[i] = Component.readFrom(in);
-        }
+        Component[] components = new Component[combination.size()];
+        Arrays.setAll(components, i -> Component.readFrom(in));
         Tail tail = Tail.readFrom(in);
-        if (Backtest.reach(components) > tail.reach()) {
+        if (Component.reach(components) > tail.reach()) {
             throw new IllegalArgumentException("stored series holds " + tail.reach() + " values: expected "
-                    + Backtest.reach(components) + ", the longest lag");
+                    + Component.reach(components) + ", the longest lag");
         }
-        Frame frame = new Frame(horizon, season, scale, slot);
-        return new SeriesForecaster(new Parts(components, combination, spread, bounds, tail, frame));
+        Frame frame = new Frame(horizon, season, scale, bounds);
+        return new SeriesForecaster(frame, components, combination, spread, tail, slot);
     }
 }

@@ -76,9 +76,7 @@ final class SlotMeans extends Component {
         float center = counts ? 0 : (float) level;
         int exponent = gridExponent(base, center, counts);
         int[] means = new int[longest];
-        for (int i = 0; i < longest; i++) {
-            means[i] = index((base[i] - center) / Math.scalb(1.0, exponent));
-        }
+        Arrays.setAll(means, i -> index((base[i] - center) / Math.scalb(1.0, exponent)));
         return new SlotMeans(center, exponent, means, (float) (1 - keep), length % longest);
     }
 

@@ -4,6 +4,7 @@ import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
+import java.util.function.IntToDoubleFunction;
 
 /**
  * How far values fall from their forecasts: of the next one, of later ones, and of sums. What a backtest found is kept; how
@@ -116,10 +117,10 @@ abstract class Spread {
     }
 
     /** Values of every step, at the knots. */
-    static float[] at(int[] steps, double[] values) {
+    static float[] at(int[] steps, IntToDoubleFunction values) {
         float[] knots = new float[steps.length];
         for (int i = 0; i < steps.length; i++) {
-            knots[i] = Rounding.coarse(values[steps[i]]);
+            knots[i] = Rounding.coarse(values.applyAsDouble(steps[i]));
         }
         return knots;
     }

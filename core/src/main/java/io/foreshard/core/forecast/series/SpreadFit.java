@@ -1,6 +1,7 @@
 package io.foreshard.core.forecast.series;
 
 import java.util.Arrays;
+import org.apache.commons.math3.util.MathArrays;
 
 /** Reads the spread of a combination's errors off a backtest. Used once. */
 final class SpreadFit {
@@ -35,12 +36,13 @@ final class SpreadFit {
 
     private MeasuredSpread measured(boolean counts) {
         double floor = 1e-9 * Math.abs(test.series[test.series.length - 1]) + 1e-12;
-        double[] scales = plus(paths.scales(), floor, 1);
+        double[] scales =
+                Arrays.stream(paths.scales()).map(scale -> scale + floor).toArray();
         double[] slots = slots(scales);
         double memory = paths.memory(scales);
         double volatility = paths.volatilityOfLate();
         double[] path = pathQuantiles(scales, slots, memory);
-        double[] sums = plus(paths.sumScales(scales), 0, volatility);
+        double[] sums = MathArrays.scale(volatility, paths.sumScales(scales));
         widen(scales, memory);
         widen(sums, memory);
         double oneScale = paths.oneScale() + floor;
@@ -49,18 +51,14 @@ final class SpreadFit {
                 counts,
                 new MeasuredSpread.Fit(
                         paths.horizon,
-                        Spread.at(Spread.knotSteps(paths.horizon), plus(scales, 0, volatility)),
-                        Spread.at(Spread.sumKnotSteps(paths.horizon), sums),
+                        Spread.at(Spread.knotSteps(paths.horizon), step -> scales[step] * volatility),
+                        Spread.at(Spread.sumKnotSteps(paths.horizon), step -> sums[step]),
                         Rounding.coarseAll(slots),
                         (float) (oneScale * volatility),
                         (float) one[0],
                         (float) one[1],
                         (float) path[0],
                         (float) path[1]));
-    }
-
-    private static double[] plus(double[] values, double summand, double factor) {
-        return Arrays.stream(values).map(v -> (v + summand) * factor).toArray();
     }
 
     private double[] slots(double[] scales) {
@@ -103,9 +101,7 @@ final class SpreadFit {
 
     private double[] oneQuantiles(double scale, double[] slots) {
         double[] standardized = new double[paths.ones.length];
-        for (int t = 0; t < standardized.length; t++) {
-            standardized[t] = paths.ones[t] / scale / slots[(test.start + t) % slots.length];
-        }
+        Arrays.setAll(standardized, t -> paths.ones[t] / scale / slots[(test.start + t) % slots.length]);
         return quantiles(standardized, slots.length);
     }
 

@@ -1,6 +1,6 @@
 package io.foreshard.core.forecast.series;
 
-import java.util.stream.IntStream;
+import org.apache.commons.math3.linear.Array2DRowRealMatrix;
 
 /**
  * Weights of a combination: {@code min w'Ew + λ·min(diag E)·w'w} on the simplex (stacked regressions: Breiman 1996), by
@@ -40,20 +40,20 @@ final class Stacking {
     }
 
     /** Weights of some components only. */
-    static float[] solve(double[][] products, double ridge, boolean[] chosen) {
-        int[] indexes = IntStream.range(0, chosen.length).filter(i -> chosen[i]).toArray();
-        double[][] some = new double[indexes.length][indexes.length];
-        for (int i = 0; i < indexes.length; i++) {
-            for (int j = 0; j < indexes.length; j++) {
-                some[i][j] = products[indexes[i]][indexes[j]];
-            }
-        }
+    static float[] solve(double[][] products, double ridge, int[] indexes) {
         float[] weights = new float[products.length];
-        float[] solved = solve(some, ridge);
+        float[] solved = solve(among(products, indexes), ridge);
         for (int i = 0; i < indexes.length; i++) {
             weights[indexes[i]] = solved[i];
         }
         return weights;
+    }
+
+    /** The products of some components, at least one, with each other. */
+    static double[][] among(double[][] products, int[] indexes) {
+        return new Array2DRowRealMatrix(products, false)
+                .getSubMatrix(indexes, indexes)
+                .getData();
     }
 
     /** Mean squared error of a combination. */

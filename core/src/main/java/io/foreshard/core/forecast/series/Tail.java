@@ -52,13 +52,17 @@ final class Tail {
         return new Tail(reach, bounds.least(), Math.max(finest, exponent));
     }
 
-    int reach() {
-        return reach;
+    /** One that holds as many of the values before an index as components read. */
+    static Tail before(double[] series, int index, Component[] components, Bounds bounds) {
+        Tail tail = of(Component.reach(components), bounds);
+        for (int t = Math.max(0, index - tail.reach); t < index; t++) {
+            tail.push(series[t]);
+        }
+        return tail;
     }
 
-    /** The value {@code lag} steps ago, 1 for the latest; the origin before the first. */
-    double lag(int lag) {
-        return values[end - lag];
+    int reach() {
+        return reach;
     }
 
     /** The values, the latest just before {@link #end}. */
@@ -108,16 +112,16 @@ final class Tail {
         }
     }
 
-    /** Copies the latest {@code reach} values to the start of an array. */
-    void copyTo(double[] target) {
-        System.arraycopy(values, end - reach, target, 0, reach);
+    /** The latest {@code reach} values, and space for so many after them. */
+    double[] extended(int steps) {
+        return Arrays.copyOfRange(values, end - reach, end + steps);
     }
 
     /** Appends the values in Rice code. */
     void writeTo(PackedOutput out) {
         int[] indexes = new int[reach];
         for (int i = 0; i < reach; i++) {
-            indexes[i] = (int) Math.rint((lag(reach - i) - origin) / grid);
+            indexes[i] = (int) Math.rint((values[end - reach + i] - origin) / grid);
         }
         out.varint(reach);
         out.float32(origin);

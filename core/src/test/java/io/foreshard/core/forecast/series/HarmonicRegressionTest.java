@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.forecast.arima.Cholesky;
 import java.util.Random;
+import org.apache.commons.math3.linear.MatrixUtils;
+import org.apache.commons.math3.linear.RealMatrix;
 import org.junit.jupiter.api.Test;
 
 class HarmonicRegressionTest {
@@ -102,7 +104,7 @@ class HarmonicRegressionTest {
     }
 
     @Test
-    void eliminatedColumnsGiveTheSameRidgeRegressionAsAllAtOnce() {
+    void theRidgeOnSomeColumnsIsRelativeToWhatTheOthersLeaveOfThem() {
         Random random = new Random(5);
         double[][] gram = new double[7][7];
         double[] cross = new double[7];
@@ -111,22 +113,21 @@ class HarmonicRegressionTest {
             double y = random.nextGaussian();
             for (int i = 0; i < 7; i++) {
                 cross[i] += row[i] * y;
-                for (int j = 0; j <= i; j++) {
+                for (int j = 0; j < 7; j++) {
                     gram[i][j] += row[i] * row[j];
                 }
             }
         }
-        Elimination elimination = Elimination.of(gram, cross, 4, 3, 0);
-        double trace = 0;
-        for (int i = 0; i < 3; i++) {
-            trace += elimination.schur()[i][i];
-        }
-        Elimination.Solved solved = elimination.solve(0.5);
+        RealMatrix inverse = MatrixUtils.inverse(MatrixUtils.createRealMatrix(gram));
+        RealMatrix schur = MatrixUtils.inverse(inverse.getSubMatrix(4, 6, 4, 6));
+        double trace = schur.getTrace();
+        PartialRidge solved = PartialRidge.solve(gram, cross, 4, 0, 0.5);
         for (int i = 4; i < 7; i++) {
             gram[i][i] += 0.5 * trace / 3;
         }
         Cholesky.solve(gram, cross);
         assertArrayEquals(cross, solved.coefficients(), 1e-10);
-        assertTrue(solved.freedom() > 4 && solved.freedom() < 7, "freedom " + solved.freedom());
+        RealMatrix penalized = schur.add(MatrixUtils.createRealIdentityMatrix(3).scalarMultiply(0.5 * trace / 3));
+        assertEquals(4 + schur.multiply(MatrixUtils.inverse(penalized)).getTrace(), solved.freedom(), 1e-10);
     }
 }
