@@ -1,5 +1,8 @@
 package io.foreshard.core.forecast;
 
+import io.foreshard.core.forecast.arima.Vectors;
+import org.apache.commons.math3.stat.StatUtils;
+
 /**
  * The demand expected in each coming window, and in all of them together. Immutable; arrays are copied in and out.
  *
@@ -32,20 +35,12 @@ public final class DemandForecast {
 
     /** Adds the means, weighted, to others; returns their sum, not weighted. */
     public double addTo(double[] others, double weight) {
-        double sum = 0;
-        for (int i = 0; i < means.length; i++) {
-            others[i] += weight * means[i];
-            sum += means[i];
-        }
-        return sum;
+        Vectors.addScaled(others, weight, means);
+        return StatUtils.sum(means);
     }
 
     /** The sum of all coming windows. */
     public PredictiveDistribution sum() {
-        double sum = 0;
-        for (double mean : means) {
-            sum += mean;
-        }
-        return PredictiveDistribution.ofCount(sum, sumVariance);
+        return PredictiveDistribution.ofCount(StatUtils.sum(means), sumVariance);
     }
 }

@@ -32,6 +32,7 @@ public final class DemandForecaster {
     private final ForecastOptions options;
     private final LocalSlots clock;
     private final FitUpkeep fits;
+    private final SlotProfile days;
 
     /** Null where windows do not divide a day. */
     private final @Nullable WeekProfile weeks;
@@ -41,6 +42,7 @@ public final class DemandForecaster {
         this.options = options;
         this.clock = clock;
         this.fits = new FitUpkeep(options, clock);
+        this.days = new SlotProfile(options.slotsPerDay(), clock);
         this.weeks = options.slotsPerDay() == 0
                 ? null
                 : new WeekProfile(options.slotsPerDay(), options.historyWindows(), clock);
@@ -77,12 +79,10 @@ public final class DemandForecaster {
 
     /** What the chosen model predicts for the first window that is not closed. */
     public PredictiveDistribution next(DemandSeries series) {
-        PredictiveDistribution known = series.predicted;
-        if (known == null) {
-            known = next(series, series.chosen, 1);
-            series.predicted = known;
+        if (series.predicted == null) {
+            series.predicted = next(series, series.chosen, 1);
         }
-        return known;
+        return series.predicted;
     }
 
     /**
@@ -119,22 +119,19 @@ public final class DemandForecaster {
         return clock.putForward(from, to);
     }
 
-    /** Mean of a model that is not fitted, for the first window that is not closed. */
-    double mean(DemandSeries series, DemandModel model) {
+    /** Mean of a model for the first window that is not closed, or the mean one of so many around it; the slow level stands in for a fit that is gone. */
+    double mean(DemandSeries series, DemandModel model, int windows) {
         double mean = switch (model) {
             case LEVEL -> series.fast.mean();
-            case MEAN -> series.slow.mean();
-            case PROFILE ->
-                SlotProfile.mean(series.history, options.slotsPerDay(), clock, series.next, series.slow.mean());
-            case FITTED -> throw new IllegalArgumentException("means of fitted models come as whole forecasts");
+            case MEAN, FITTED -> series.slow.mean();
+            case PROFILE -> days.mean(series.history, series.next, windows, series.slow.mean());
         };
         return Math.max(MIN_MEAN, mean);
     }
 
     /** Means of the slot profile for the first windows that are not closed. */
     double[] profileMeans(DemandSeries series, int windows) {
-        double[] means = SlotProfile.means(
-                series.history, options.slotsPerDay(), clock, series.next - 1, windows, series.slow.mean());
+        double[] means = days.means(series.history, series.next - 1, windows, series.slow.mean());
         Arrays.setAll(means, i -> Math.max(MIN_MEAN, means[i]));
         return means;
     }
@@ -151,17 +148,8 @@ public final class DemandForecaster {
         if (model == DemandModel.FITTED && fitted != null) {
             return fitted.next().at(0);
         }
-        double mean = nextMean(series, model, windows);
+        double mean = mean(series, model, windows);
         return NegativeBinomial.ofMoments(mean, mean + mean * mean * relativeExcess(series, model));
-    }
-
-    private double nextMean(DemandSeries series, DemandModel model, int windows) {
-        return windows > 1 && model == DemandModel.PROFILE
-                ? Math.max(
-                        MIN_MEAN,
-                        SlotProfile.meanAround(
-                                series.history, options.slotsPerDay(), clock, series.next, windows, series.slow.mean()))
-                : mean(series, model == DemandModel.FITTED ? DemandModel.MEAN : model);
     }
 
     /** Variance beyond that of chance, relative to the square of the mean. */
@@ -171,9 +159,6 @@ public final class DemandForecaster {
     }
 
     private void skipEmpty(DemandSeries series, long windows) {
-        series.predicted = null;
-        series.fast.advanceEmpty(windows);
-        series.slow.advanceEmpty(windows);
         SeriesForecaster fitted = series.fitted;
         if (fitted != null) {
             if (holdsNothingAfter(series, windows)) {
@@ -188,8 +173,7 @@ public final class DemandForecaster {
         for (ModelTrack track : series.tracks) {
             track.discount(left);
         }
-        series.next += windows;
-        series.closedWindows += windows;
+        pass(series, windows);
         series.outliersInRow = 0;
     }
 
@@ -217,7 +201,7 @@ public final class DemandForecaster {
         choose(series);
     }
 
-    private static void pass(DemandSeries series, int emptyWindows) {
+    private static void pass(DemandSeries series, long emptyWindows) {
         series.predicted = null;
         series.fast.advanceEmpty(emptyWindows);
         series.slow.advanceEmpty(emptyWindows);
@@ -258,13 +242,11 @@ public final class DemandForecaster {
     }
 
     private void score(DemandSeries series, double count, PredictiveDistribution chosen, int windows) {
-        boolean profileKnows =
-                SlotProfile.knows(series.history, options.slotsPerDay(), clock, series.next - 1, series.next);
         for (DemandModel model : DemandModel.ALL) {
             ModelTrack track = series.tracks[model.code()];
             boolean knows = switch (model) {
                 case LEVEL, MEAN -> true;
-                case PROFILE -> profileKnows;
+                case PROFILE -> days.knows(series.history, series.next);
                 case FITTED -> series.fitted != null;
             };
             if (knows) {
@@ -279,7 +261,7 @@ public final class DemandForecaster {
             DemandSeries series, DemandModel model, double count, @Nullable PredictiveDistribution known, int windows) {
         ModelTrack track = series.tracks[model.code()];
         if (known == null && count == 0 && model != DemandModel.FITTED) {
-            double mean = nextMean(series, model, windows);
+            double mean = mean(series, model, windows);
             track.update(NegativeBinomial.logOfNone(mean, relativeExcess(series, model)), mean, 0, windows);
             return;
         }

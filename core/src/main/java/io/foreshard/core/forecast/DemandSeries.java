@@ -156,10 +156,7 @@ public final class DemandSeries {
 
     /** Reads what {@link #writeTo} appended. */
     public static DemandSeries readFrom(PackedInput in) {
-        long version = in.bits(4);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("demand series of version " + version + ": expected " + VERSION);
-        }
+        in.version(4, VERSION, "demand series");
         DemandSeries series = new DemandSeries(RegionHistory.readFrom(in), Prior.VAGUE);
         series.next = series.history.newestWindow() + in.signedVarint();
         series.closedWindows = in.varint();

@@ -47,18 +47,12 @@ final class OpenForecast {
     }
 
     DemandForecast forecast() {
-        SeriesForecaster fitted = series.fitted;
-        String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
-        double[] means = means();
-        return new DemandForecast(
-                model == DemandModel.FITTED && fitted != null ? fitted.model() : label, means, sumVariance(means));
-    }
-
-    private double[] means() {
-        SeriesForecaster fitted = series.fitted;
-        double[] wholes = model == DemandModel.FITTED && fitted != null ? byFitted(fitted.means(steps())) : byLevel();
+        SeriesForecaster fitted = model == DemandModel.FITTED ? series.fitted : null;
+        double[] wholes = fitted != null ? byFitted(fitted.means(steps())) : byLevel();
         forecaster.fadeIntoWeek(series, knownSince, wholes);
-        return shifted(wholes);
+        double[] means = shifted(wholes);
+        String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
+        return new DemandForecast(fitted != null ? fitted.model() : label, means, sumVariance(means));
     }
 
     /** Steps of the fitted models go by the wall clock: an hour that is left out within the horizon has one, too. */
@@ -84,7 +78,7 @@ final class OpenForecast {
             return forecaster.profileMeans(series, open + horizon + 1);
         }
         double[] wholes = new double[open + horizon + 1];
-        Arrays.fill(wholes, forecaster.mean(series, model));
+        Arrays.fill(wholes, forecaster.mean(series, model, 1));
         return wholes;
     }
 

@@ -46,7 +46,7 @@ final class Silence {
 
     private int untilBusy(int most) {
         if (!known) {
-            busySlots = SlotProfile.busySlots(series.history, slotsPerDay, clock, series.next);
+            busySlots = new SlotProfile(slotsPerDay, clock).busySlots(series.history, series.next);
             known = true;
         }
         int length = 0;

@@ -6,7 +6,7 @@ import java.util.function.LongToDoubleFunction;
 
 /**
  * The same slot of the days before, the recent ones weighing more, shrunk towards a level:
- * {@code (κ·level + Σ λ^k y_(t−m·k)) / (κ + Σ λ^k)}. Two days suffice to show a daily pattern. Pure functions on a history.
+ * {@code (κ·level + Σ λ^k y_(t−m·k)) / (κ + Σ λ^k)}. Two days suffice to show a daily pattern. Immutable and thread-safe.
  */
 final class SlotProfile {
 
@@ -36,36 +36,37 @@ final class SlotProfile {
         }
     }
 
-    private SlotProfile() {}
+    private final int slots;
+    private final LocalSlots clock;
 
-    /** Whether the slot of this window was seen before, by the last closed window. */
-    static boolean knows(RegionHistory history, int slots, LocalSlots clock, long lastClosed, long window) {
-        return slots > 0 && sameSlot(slots, clock, lastClosed, window, 0) >= history.firstWindow();
+    /** @param slots windows in a day, or 0 if windows do not divide a day */
+    SlotProfile(int slots, LocalSlots clock) {
+        this.slots = slots;
+        this.clock = clock;
     }
 
-    /** The mean for the window after the last closed one; the level where the slot was never seen. */
-    static double mean(RegionHistory history, int slots, LocalSlots clock, long window, double level) {
-        if (slots > 0 && areFew(history, clock)) {
-            return meanOfFew(history, slots, window, 1, level);
-        }
-        return mean(history::total, history.firstWindow(), slots, clock, window - 1, window, level);
+    /** Whether the slot of the window after the last closed one was seen before. */
+    boolean knows(RegionHistory history, long window) {
+        return slots > 0 && sameSlot(window - 1, window, 0) >= history.firstWindow();
     }
 
-    /** The mean for the next window and those around it, as many before it as after it or one more, none of them in a {@linkplain #busySlots busy slot}. */
-    static double meanAround(
-            RegionHistory history, int slots, LocalSlots clock, long window, int windows, double level) {
-        return slots > 0 && areFew(history, clock)
-                ? meanOfFew(history, slots, window, windows, level)
-                : mean(history, slots, clock, window, level);
+    /**
+     * The mean for the window after the last closed one; the level where the slot was never seen.
+     *
+     * @param windows 1, or so many around it, as many before it as after it or one more, none of them in a {@linkplain #busySlots busy slot}
+     */
+    double mean(RegionHistory history, long window, int windows, double level) {
+        return slots > 0 && areFew(history)
+                ? meanOfFew(history, window, windows, level)
+                : mean(history::total, history.firstWindow(), window - 1, window, level);
     }
 
     /**
      * The slots of the day in which more is expected than in others, a bit each; at least all that {@link #meanOfFew} cannot distinguish.
-     *
-     * @param slots 1 to 64
+     * Only for days of 1 to 64 slots.
      */
-    static long busySlots(RegionHistory history, int slots, LocalSlots clock, long window) {
-        if (!areFew(history, clock)) {
+    long busySlots(RegionHistory history, long window) {
+        if (!areFew(history)) {
             return history.busySlots(clock, slots);
         }
         double weights = WEIGHTS[(int) Math.min(MAX_DAYS, Math.max(0, window - history.firstWindow()) / slots)];
@@ -83,17 +84,16 @@ final class SlotProfile {
     }
 
     /** Whether {@link #meanOfFew} knows the history's profile. */
-    private static boolean areFew(RegionHistory history, LocalSlots clock) {
+    private boolean areFew(RegionHistory history) {
         return clock.isFixed() && history.activeWindows() <= FEW;
     }
 
     /**
-     * The same for the next window and those around it, in the mean, where no clock is ever changed.
+     * The same for the next window and those around it, in the mean, where no clock is ever changed and a day has slots.
      *
-     * @param slots above 0
      * @param windows at most a day; all of them empty or not known yet
      */
-    private static double meanOfFew(RegionHistory history, int slots, long window, int windows, double level) {
+    private double meanOfFew(RegionHistory history, long window, int windows, double level) {
         // Summed in the same order as in the general case, so that an item that changes over keeps the same numbers.
         double sum = windows * (SHRINKAGE * level);
         long last = window + (windows - 1) / 2;
@@ -110,26 +110,18 @@ final class SlotProfile {
     }
 
     /** The means of the windows from {@code lastClosed + 1} on: as {@link #mean}, but the history is read once. */
-    static double[] means(
-            RegionHistory history, int slots, LocalSlots clock, long lastClosed, int windows, double level) {
+    double[] means(RegionHistory history, long lastClosed, int windows, double level) {
         long from = Math.max(history.firstWindow(), lastClosed - (MAX_DAYS + 1L) * slots);
         double[] totals = new double[(int) Math.max(0, lastClosed - from + 1)];
         history.totals(from, totals);
         double[] means = new double[windows];
         for (int i = 0; i < windows; i++) {
-            means[i] = mean(at -> totals[(int) (at - from)], from, slots, clock, lastClosed, lastClosed + 1 + i, level);
+            means[i] = mean(at -> totals[(int) (at - from)], from, lastClosed, lastClosed + 1 + i, level);
         }
         return means;
     }
 
-    private static double mean(
-            LongToDoubleFunction totals,
-            long first,
-            int slots,
-            LocalSlots clock,
-            long lastClosed,
-            long window,
-            double level) {
+    private double mean(LongToDoubleFunction totals, long first, long lastClosed, long window, double level) {
         if (slots <= 0) {
             return level;
         }
@@ -137,7 +129,7 @@ final class SlotProfile {
         double weights = SHRINKAGE;
         double sum = SHRINKAGE * level;
         for (int day = 0; day < MAX_DAYS; day++) {
-            long at = sameSlot(slots, clock, lastClosed, window, day);
+            long at = sameSlot(lastClosed, window, day);
             if (at < first) {
                 break;
             }
@@ -152,7 +144,7 @@ final class SlotProfile {
     }
 
     /** The {@code back}-th latest closed window, 0 for the latest, that began at the same hour on the wall clock. */
-    private static long sameSlot(int slots, LocalSlots clock, long lastClosed, long window, int back) {
+    private long sameSlot(long lastClosed, long window, int back) {
         long ahead = Math.max(0, window - lastClosed - 1);
         int days = (int) (ahead / slots) + 1 + back;
         return clock.daysBefore(window, days, slots);

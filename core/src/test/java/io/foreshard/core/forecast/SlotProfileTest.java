@@ -31,8 +31,8 @@ class SlotProfileTest {
                 history.add(Math.max(first, Math.min(lastClosed, window)), random.nextInt(1, 5), 0);
             }
             history.advanceTo(lastClosed);
-            double alone = SlotProfile.mean(history, SLOTS, clock, lastClosed + 1, 0.3);
-            assertEquals(SlotProfile.means(history, SLOTS, clock, lastClosed, 1, 0.3)[0], alone, 0);
+            double alone = new SlotProfile(SLOTS, clock).mean(history, lastClosed + 1, 1, 0.3);
+            assertEquals(new SlotProfile(SLOTS, clock).means(history, lastClosed, 1, 0.3)[0], alone, 0);
         }
     }
 }
