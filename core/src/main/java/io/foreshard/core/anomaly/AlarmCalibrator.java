@@ -5,6 +5,7 @@ import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ public final class AlarmCalibrator {
     /** One that has seen nothing. */
     public AlarmCalibrator() {
         for (AnomalyKind kind : AnomalyKind.values()) {
-            kinds.put(kind, new Strata(priorRate(kind)));
+            kinds.put(kind, new Strata(kind == AnomalyKind.NEW_REGION ? PRIOR_RATE_OF_NEW_REGIONS : PRIOR_RATE));
         }
     }
 
@@ -169,36 +170,21 @@ public final class AlarmCalibrator {
         other.kinds.forEach((kind, strata) -> strata(kind).add(strata));
     }
 
-    private static double priorRate(AnomalyKind kind) {
-        return kind == AnomalyKind.NEW_REGION ? PRIOR_RATE_OF_NEW_REGIONS : PRIOR_RATE;
-    }
-
     private Strata strata(AnomalyKind kind) {
-        Strata strata = kinds.get(kind);
-        if (strata == null) {
-            throw new IllegalStateException("no strata of kind " + kind);
-        }
-        return strata;
+        return Objects.requireNonNull(kinds.get(kind));
     }
 
     /** Appends this calibrator. */
     public void writeTo(PackedOutput out) {
         out.bits(VERSION, 4);
-        for (AnomalyKind kind : AnomalyKind.values()) {
-            strata(kind).writeTo(out);
-        }
+        kinds.values().forEach(strata -> strata.writeTo(out));
     }
 
     /** Reads what {@link #writeTo} appended. */
     public static AlarmCalibrator readFrom(PackedInput in) {
-        long version = in.bits(4);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("alarm calibrator of version " + version + ": expected " + VERSION);
-        }
+        in.version(4, VERSION, "alarm calibrator");
         AlarmCalibrator read = new AlarmCalibrator();
-        for (AnomalyKind kind : AnomalyKind.values()) {
-            read.kinds.put(kind, Strata.readFrom(in, priorRate(kind)));
-        }
+        read.kinds.values().forEach(strata -> strata.readFrom(in));
         return read;
     }
 
@@ -309,18 +295,16 @@ public final class AlarmCalibrator {
             }
         }
 
-        static Strata readFrom(PackedInput in, double priorRate) {
-            Strata strata = new Strata(priorRate);
-            strata.all.add(TailCounts.readFrom(in));
-            strata.reported = (float) in.float32();
-            strata.budgeted = (float) in.float32();
+        void readFrom(PackedInput in) {
+            all.add(TailCounts.readFrom(in));
+            reported = (float) in.float32();
+            budgeted = (float) in.float32();
             for (int i = 0; i < Stratum.COUNT; i++) {
                 if (in.flag()) {
-                    strata.each[i] = TailCounts.readFrom(in);
-                    strata.alike(i).add(strata.of(i));
+                    each[i] = TailCounts.readFrom(in);
+                    alike(i).add(of(i));
                 }
             }
-            return strata;
         }
     }
 }

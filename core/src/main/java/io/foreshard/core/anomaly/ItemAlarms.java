@@ -47,7 +47,7 @@ public final class ItemAlarms {
     public void close(
             ItemWatch item, Region region, ClosedWindow closed, AlarmCalibrator calibrator, List<Anomaly> alarms) {
         RegionWatch watch = item.watch(region);
-        Trial spikes = counts(AnomalyKind.SPIKE, item, watch);
+        Trial spikes = spikes(item, watch);
         if (reports(spikes, watch, watch.rise, rise(watch, closed), closed.windows(), calibrator)) {
             alarms.add(alarm(spikes, region, watch.rise, closed, calibrator));
         }
@@ -102,8 +102,8 @@ public final class ItemAlarms {
                 .anomaly(trial.kind(), trial.tail(excursion.value(), calibrator));
     }
 
-    private Trial counts(AnomalyKind kind, ItemWatch item, RegionWatch watch) {
-        return new Trial(kind, watch.countStratum(), budget.count(item.regions(), item.tested()));
+    private Trial spikes(ItemWatch item, RegionWatch watch) {
+        return new Trial(AnomalyKind.SPIKE, watch.countStratum(), budget.count(item.regions(), item.tested()));
     }
 
     private Trial shifts(ItemWatch item, RegionWatch watch) {
@@ -155,10 +155,7 @@ public final class ItemAlarms {
         RegionWatch watch = known != null ? known : item.start(accesses.region());
         int before = watch.shift.level();
         item.accessed(watch, accesses.count());
-        List<Anomaly> alarms = List.of();
-        if (known == null) {
-            alarms = newRegion(item, accesses, next, alarms);
-        }
+        List<Anomaly> alarms = known == null ? newRegion(item, accesses, next) : List.of();
         if (accesses.isOpen() && watch.maySpike(accesses.total())) {
             alarms = spike(item, watch, accesses, calibrator, next, alarms);
         }
@@ -172,20 +169,22 @@ public final class ItemAlarms {
         calibrator.reach(trial.kind(), trial.stratum(), before, watch.shift.level());
         watch.reached(trial.kind(), before, watch.shift.level());
         // One access of a region that was never seen is reported as that.
-        boolean reported = (known != null || accesses.count() > 1) && trial.reports(watch.shift, before, calibrator);
-        return reported ? shift(trial, watch, accesses, calibrator, next, alarms) : alarms;
+        if ((known != null || accesses.count() > 1) && trial.reports(watch.shift, before, calibrator)) {
+            double tail = trial.tail(watch.shift.value(), calibrator);
+            return with(alarms, evidence(accesses, accesses.total(), next).anomaly(AnomalyKind.REGION_SHIFT, tail));
+        }
+        return alarms;
     }
 
-    private List<Anomaly> newRegion(
-            ItemWatch item, Accesses accesses, Supplier<PredictiveDistribution> next, List<Anomaly> alarms) {
+    private List<Anomaly> newRegion(ItemWatch item, Accesses accesses, Supplier<PredictiveDistribution> next) {
         double probability = 1.0 / (1 + accesses.accessesBefore());
         double nats = -Math.log(probability);
         if (accesses.accessesBefore() > 0) {
             item.appear((int) Math.min(TailCounts.LEVELS, nats));
         }
         return nats > item.newRegionThreshold(minNewRegion)
-                ? with(alarms, evidence(accesses, 1, next).anomaly(AnomalyKind.NEW_REGION, probability))
-                : alarms;
+                ? List.of(evidence(accesses, 1, next).anomaly(AnomalyKind.NEW_REGION, probability))
+                : List.of();
     }
 
     private List<Anomaly> spike(
@@ -196,7 +195,7 @@ public final class ItemAlarms {
             Supplier<PredictiveDistribution> next,
             List<Anomaly> alarms) {
         double nats = watch.rise.value() + watch.riseOver(next.get()).of(accesses.total());
-        Trial trial = counts(AnomalyKind.SPIKE, item, watch);
+        Trial trial = spikes(item, watch);
         if (nats < trial.threshold(calibrator)) {
             return alarms;
         }
@@ -205,17 +204,6 @@ public final class ItemAlarms {
         return with(
                 alarms,
                 evidence(accesses, accesses.total(), next).anomaly(AnomalyKind.SPIKE, trial.tail(nats, calibrator)));
-    }
-
-    private List<Anomaly> shift(
-            Trial trial,
-            RegionWatch watch,
-            Accesses accesses,
-            AlarmCalibrator calibrator,
-            Supplier<PredictiveDistribution> next,
-            List<Anomaly> alarms) {
-        double tail = trial.tail(watch.shift.value(), calibrator);
-        return with(alarms, evidence(accesses, accesses.total(), next).anomaly(AnomalyKind.REGION_SHIFT, tail));
     }
 
     private Evidence evidence(Accesses accesses, double observed, Supplier<PredictiveDistribution> next) {

@@ -5,6 +5,7 @@ import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,11 +55,8 @@ public final class ItemWatch {
     /** Starts to watch a region whose first access has come. */
     RegionWatch start(Region region) {
         RegionWatch watch = new RegionWatch(region);
-        int at = 0;
-        while (at < regions.size() && regions.get(at).region.compareTo(region) < 0) {
-            at++;
-        }
-        regions.add(at, watch);
+        regions.add(watch);
+        regions.sort(Comparator.comparing(each -> each.region));
         balance();
         return watch;
     }

@@ -119,17 +119,16 @@ final class KindAlarms {
         }
     }
 
-    static KindAlarms readFrom(PackedInput in, Region region, AnomalyKind kind, RegionAlarms.Options options) {
-        KindAlarms alarms = new KindAlarms(region, kind, options, 0);
-        alarms.rate.readFrom(in);
-        alarms.span = in.signedVarint();
-        alarms.count = in.varint();
-        if (alarms.count < 0) {
-            throw new IllegalArgumentException("stored alarms count " + alarms.count + ": expected at least 0");
+    void readFrom(PackedInput in) {
+        rate.readFrom(in);
+        span = in.signedVarint();
+        count = in.varint();
+        if (count < 0) {
+            throw new IllegalArgumentException("stored alarms count " + count + ": expected at least 0");
         }
         if (in.flag()) {
-            alarms.spansLasted = in.count(AlarmRate.MIN_SPANS);
-            alarms.lasting = new RegionAlarm(
+            spansLasted = in.count(AlarmRate.MIN_SPANS);
+            lasting = new RegionAlarm(
                     in.text(),
                     region,
                     kind,
@@ -140,6 +139,5 @@ final class KindAlarms {
                     Double.longBitsToDouble(in.bits(Double.SIZE)),
                     false);
         }
-        return alarms;
     }
 }

@@ -56,14 +56,10 @@ public final class RegionAlarms {
      * @param beginMillis event time from which on all alarms of the region come here
      */
     public RegionAlarms(Region region, Options options, long beginMillis) {
-        this(options);
+        this.options = options;
         for (AnomalyKind kind : AnomalyKind.values()) {
             kinds.put(kind, new KindAlarms(region, kind, options, spanOf(beginMillis)));
         }
-    }
-
-    private RegionAlarms(Options options) {
-        this.options = options;
     }
 
     /** The region's alarm that one of this kind is part of now, if any. */
@@ -100,9 +96,7 @@ public final class RegionAlarms {
     public byte[] toBytes() {
         PackedOutput out = new PackedOutput();
         out.bits(VERSION, 4);
-        for (AnomalyKind kind : AnomalyKind.values()) {
-            of(kind).writeTo(out);
-        }
+        kinds.values().forEach(alarms -> alarms.writeTo(out));
         return out.toByteArray();
     }
 
@@ -113,14 +107,9 @@ public final class RegionAlarms {
      */
     public static RegionAlarms fromBytes(Region region, Options options, byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        long version = in.bits(4);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("region alarms of version " + version + ": expected " + VERSION);
-        }
-        RegionAlarms alarms = new RegionAlarms(options);
-        for (AnomalyKind kind : AnomalyKind.values()) {
-            alarms.kinds.put(kind, KindAlarms.readFrom(in, region, kind, options));
-        }
+        in.version(4, VERSION, "region alarms");
+        RegionAlarms alarms = new RegionAlarms(region, options, 0);
+        alarms.kinds.values().forEach(ofKind -> ofKind.readFrom(in));
         return alarms;
     }
 }

@@ -80,13 +80,11 @@ final class RegionWatch {
     /** The evidence of counts above a prediction, which is asked for twice: when it is made and when its window is closed. */
     @SuppressWarnings("ReferenceEquality") // an equal one is computed again
     RateRatio riseOver(PredictiveDistribution predicted) {
-        RateRatio known = riseAhead;
-        if (known == null || ahead != predicted) {
-            known = RateRatio.rise(predicted);
-            riseAhead = known;
+        if (riseAhead == null || ahead != predicted) {
+            riseAhead = RateRatio.rise(predicted);
             ahead = predicted;
         }
-        return known;
+        return riseAhead;
     }
 
     /** Whether a count of the open window may be a spike. */
@@ -105,7 +103,7 @@ final class RegionWatch {
 
     /** The stratum of its counts in the open window. */
     int countStratum() {
-        return Stratum.ofCount(mean, dispersion, restlessCounts, young);
+        return Stratum.of(mean, dispersion, restlessCounts, young);
     }
 
     /** @param total accesses expected in the open window from all regions */

@@ -46,11 +46,6 @@ final class Stratum {
         return stratum / 2 % RESTS;
     }
 
-    /** Of a count. */
-    static int ofCount(double mean, int dispersion, int restlessness, boolean young) {
-        return of(mean, dispersion, restlessness, young);
-    }
-
     /**
      * Of a region's share.
      *
@@ -60,7 +55,8 @@ final class Stratum {
         return of(mean, classOf(share, SHARE), restlessness, young);
     }
 
-    private static int of(double mean, int group, int restlessness, boolean young) {
+    /** @param group of a count the class of its dispersion, of a share that of the share */
+    static int of(double mean, int group, int restlessness, boolean young) {
         int activity = classOf(mean, ACTIVITY);
         return ((activity * DISPERSIONS + group) * RESTS + restlessness) * 2 + (young ? 1 : 0);
     }
