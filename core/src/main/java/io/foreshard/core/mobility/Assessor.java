@@ -9,6 +9,7 @@ import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.forecast.RegionForecast;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Puts an item's forecasts, score and benefit together. Immutable. */
 final class Assessor {
@@ -26,15 +27,15 @@ final class Assessor {
     Outlook outlook(ItemState state, Home home, Topology topology, long asOfMillis) {
         Region homeRegion = homeRegion(home, topology);
         double asOfWindows = (double) asOfMillis / options.windowSize().millis();
-        long knownSince = state.series.firstWindow();
+        long knownSince = state.knownSince();
         double[] byWindow = new double[options.horizonWindows()];
         double demand = 0;
         List<RegionDemand> demands = new ArrayList<>(2);
         List<RegionForecast> means = new ArrayList<>(2);
-        for (int r = 0; r < state.series.size(); r++) {
-            Region region = state.series.region(r);
+        for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
+            Region region = entry.getKey();
             if (topology.contains(region)) {
-                DemandSeries series = state.series.demand(r);
+                DemandSeries series = entry.getValue();
                 double weight = weight(series);
                 DemandForecast forecast = forecasters.of(region).forecast(series, asOfWindows, knownSince);
                 double perHour = weight * forecast.addTo(byWindow, weight) / horizonHours();
@@ -43,16 +44,10 @@ final class Assessor {
                 demand += perHour;
             }
         }
+        MobilityScore score = Mobility.score(topology, homeRegion, means, options.demandFloorPerHour());
+        Mobility.Best best = Mobility.best(topology, homeRegion, means, horizonHours(), options.moveCost());
         return new Outlook(
-                asOfMillis,
-                home,
-                Mobility.score(topology, homeRegion, means, options.demandFloorPerHour())
-                        .value(),
-                demand,
-                Mobility.best(topology, homeRegion, means, horizonHours(), options.moveCost())
-                        .region(),
-                windowsUntilAccess(byWindow),
-                demands);
+                asOfMillis, home, score.value(), demand, best.region(), windowsUntilAccess(byWindow), demands);
     }
 
     private static int windowsUntilAccess(double[] means) {

@@ -75,7 +75,7 @@ public final class ItemAnalyzer {
             throw new IllegalArgumentException("accesses from " + accesses.firstMillis() + " to "
                     + accesses.lastMillis() + ": expected one window");
         }
-        DemandSeries known = state.series.of(region);
+        DemandSeries known = state.series.get(region);
         DemandSeries series = known != null ? known : forecasters.of(region).start(window, population.prior());
         closeWhatWouldBeDropped(region, series, window);
         if (series.add(window, accesses.reads(), accesses.writes()) == RegionHistory.Added.TOO_LATE) {
@@ -112,9 +112,9 @@ public final class ItemAnalyzer {
         }
         List<Anomaly> anomalies = new ArrayList<>();
         long maxClosed = 0;
-        for (int i = 0; i < state.series.size(); i++) {
-            Region region = state.series.region(i);
-            DemandSeries series = state.series.demand(i);
+        for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
+            Region region = entry.getKey();
+            DemandSeries series = entry.getValue();
             maxClosed = Math.max(maxClosed, upToWindow - series.nextWindow());
             close(state, region, series, upToWindow, populations.of(region), anomalies);
         }
@@ -124,7 +124,7 @@ public final class ItemAnalyzer {
                     state.watch,
                     maxClosed,
                     region -> outlook(state, region),
-                    populations.of(state.series.region(0)).alarms());
+                    populations.of(state.series.firstKey()).alarms());
         }
         return anomalies;
     }
@@ -147,7 +147,7 @@ public final class ItemAnalyzer {
     }
 
     private ItemAlarms.Outlook outlook(ItemState state, Region region) {
-        DemandSeries series = requireNonNull(state.series.of(region));
+        DemandSeries series = requireNonNull(state.series.get(region));
         return new ItemAlarms.Outlook(forecasters.of(region).next(series), series.closedWindows());
     }
 

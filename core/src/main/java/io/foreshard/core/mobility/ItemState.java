@@ -7,6 +7,8 @@ import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,8 @@ public final class ItemState {
 
     private static final int MAX_REGIONS = 1024;
 
-    final SeriesByRegion series = new SeriesByRegion();
+    /** Ordered by name: then sums are the same after a restore. */
+    final SortedMap<Region, DemandSeries> series = new TreeMap<>();
 
     @Nullable
     Run run;
@@ -54,10 +57,19 @@ public final class ItemState {
     /** The first window that is not closed for every region; empty before the first access. */
     public OptionalLong firstOpenWindow() {
         long first = Long.MAX_VALUE;
-        for (int i = 0; i < series.size(); i++) {
-            first = Math.min(first, series.demand(i).nextWindow());
+        for (DemandSeries demand : series.values()) {
+            first = Math.min(first, demand.nextWindow());
         }
-        return series.size() == 0 ? OptionalLong.empty() : OptionalLong.of(first);
+        return series.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    /** The first window of which anything is known, from whatever region; {@code Long.MAX_VALUE} before the first access. */
+    long knownSince() {
+        long first = Long.MAX_VALUE;
+        for (DemandSeries demand : series.values()) {
+            first = Math.min(first, demand.history().firstWindow());
+        }
+        return first;
     }
 
     /** Whether no window before this one is open for any region. */
@@ -72,7 +84,7 @@ public final class ItemState {
 
     /** Adds a region that was never seen, whose first window may lie before those that are closed for the others. */
     void begin(Region region, DemandSeries demand) {
-        series.add(region, demand);
+        series.put(region, demand);
         closedBefore = Math.min(closedBefore, demand.nextWindow());
     }
 
@@ -84,11 +96,11 @@ public final class ItemState {
         writeRun(out, run);
         writeRun(out, previousRun);
         out.varint(series.size());
-        for (int i = 0; i < series.size(); i++) {
-            out.text(series.region(i).name());
-            series.demand(i).writeTo(out);
-        }
-        watch.writeTo(out, series.regions());
+        series.forEach((region, demand) -> {
+            out.text(region.name());
+            demand.writeTo(out);
+        });
+        watch.writeTo(out, series.keySet());
         return out.toByteArray();
     }
 
@@ -99,10 +111,7 @@ public final class ItemState {
      */
     public static ItemState fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        long version = in.bits(8);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("item state of version " + version + ": expected " + VERSION);
-        }
+        in.version(8, VERSION, "item state");
         ItemState state = new ItemState();
         state.accesses = in.varint();
         state.run = readRun(in);
@@ -110,9 +119,9 @@ public final class ItemState {
         int regions = in.count(MAX_REGIONS);
         for (int i = 0; i < regions; i++) {
             Region region = new Region(in.text());
-            state.series.add(region, DemandSeries.readFrom(in));
+            state.series.put(region, DemandSeries.readFrom(in));
         }
-        state.watch = ItemWatch.readFrom(in, state.series.regions());
+        state.watch = ItemWatch.readFrom(in, state.series.keySet());
         return state;
     }
 

@@ -74,10 +74,7 @@ public final class PopulationProfile {
     /** Reads what {@link #toBytes} returned. */
     public static PopulationProfile fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
-        long version = in.bits(8);
-        if (version != VERSION) {
-            throw new IllegalArgumentException("population profile of version " + version + ": expected " + VERSION);
-        }
+        in.version(8, VERSION, "population profile");
         PopulationProfile profile = new PopulationProfile();
         profile.windows = in.float32();
         profile.sum = in.float32();
