@@ -1,5 +1,6 @@
 package io.foreshard.schemas.topics;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.servers.KafkaServer;
@@ -54,7 +55,7 @@ class TopicCreationIT {
         TopicCreation.create(admin, List.of(new NewTopic("theirs", 1, (short) 1), new NewTopic("ours", 3, (short) 1)));
         var topics =
                 admin.describeTopics(List.of("theirs", "ours")).allTopicNames().get();
-        assertEquals(2, topics.get("theirs").partitions().size());
-        assertEquals(3, topics.get("ours").partitions().size());
+        assertEquals(2, requireNonNull(topics.get("theirs")).partitions().size());
+        assertEquals(3, requireNonNull(topics.get("ours")).partitions().size());
     }
 }
