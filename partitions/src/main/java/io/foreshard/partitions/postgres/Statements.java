@@ -7,33 +7,34 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs SQL with parameters. */
-final class Statements {
+public final class Statements {
 
     /** Reads the current row. */
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
     private Statements() {}
 
-    static void run(Connection connection, String sql) throws SQLException {
+    public static void run(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
     /** @return how many rows it changed, if it is no query */
-    static long call(Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
+    public static long call(Connection connection, String sql, @Nullable Object... arguments) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, arguments).execute();
             return statement.getUpdateCount();
         }
     }
 
-    static <T> List<T> list(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
+    public static <T> List<T> list(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(sql);
                 ResultSet row = bind(query, arguments).executeQuery()) {
@@ -46,9 +47,14 @@ final class Statements {
     }
 
     /** Of a query that always has one row. */
-    static <T> T one(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
+    public static <T> T one(Connection connection, String sql, Reader<T> reader, @Nullable Object... arguments)
             throws SQLException {
         return list(connection, sql, reader, arguments).get(0);
+    }
+
+    /** Empty if the one value of the query is null. */
+    public static Optional<String> text(Connection connection, String sql, Object... arguments) throws SQLException {
+        return one(connection, sql, row -> Optional.ofNullable(row.getString(1)), arguments);
     }
 
     static PreparedStatement bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {

@@ -16,6 +16,7 @@ import io.foreshard.core.store.StoreCommand.Kind;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.PostgresRows;
+import io.foreshard.partitions.postgres.Statements;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -8,6 +8,7 @@ import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

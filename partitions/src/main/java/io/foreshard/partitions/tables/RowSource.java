@@ -4,6 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.Statements;
 import java.util.Optional;
 
 /**

@@ -4,6 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresFailures;
+import io.foreshard.partitions.postgres.Statements;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

@@ -11,6 +11,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.tables.TableGroupCheck.Column;
 import io.foreshard.partitions.tables.TableGroupCheck.Sequence;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.partitions.postgres.Statements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

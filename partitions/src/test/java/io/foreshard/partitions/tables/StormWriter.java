@@ -1,6 +1,7 @@
 package io.foreshard.partitions.tables;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.postgres.Statements;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
