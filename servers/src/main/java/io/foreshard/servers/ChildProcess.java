@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One child process with its descendants in a session of its own (a Ctrl-C at the terminal reaches only us), its output
@@ -19,8 +23,16 @@ import java.util.stream.Stream;
  */
 public final class ChildProcess implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ChildProcess.class);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Those that have not been stopped, the last started first. */
+    private static final Deque<ChildProcess> LIVING = new ConcurrentLinkedDeque<>();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(ChildProcess::stopAll, "foreshard-stop-children"));
+    }
 
     private final Spec spec;
     private final Process process;
@@ -71,7 +83,7 @@ public final class ChildProcess implements AutoCloseable {
     private ChildProcess(Spec spec, Process process) {
         this.spec = spec;
         this.process = process;
-        Living.add(this);
+        LIVING.push(this);
     }
 
     /** @throws ServerException if the operating system cannot start it */
@@ -88,6 +100,26 @@ public final class ChildProcess implements AutoCloseable {
             return new ChildProcess(spec, Spawner.spawn(builder));
         } catch (IOException e) {
             throw new ServerException(Reason.PROCESS, "cannot start " + spec.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Runs a program to its end.
+     *
+     * @throws ServerException that quotes its log, if it fails or takes longer
+     */
+    public static void run(Spec spec, Duration timeout) {
+        try (ChildProcess child = start(spec)) {
+            boolean ended = child.awaitExit(timeout);
+            if (!ended || child.exitCode() != 0) {
+                String how = ended
+                        ? " failed with code " + child.exitCode()
+                        : " did not end within " + timeout.toSeconds() + " s";
+                throw new ServerException(Reason.DIED, spec.name() + how + LogTail.quote(spec.log()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ServerException(Reason.NOT_HEALTHY, "interrupted during " + spec.name(), e);
         }
     }
 
@@ -121,7 +153,7 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Kills it and its descendants (SIGKILL) and waits until they are gone. */
     public void kill() {
-        forget();
+        LIVING.remove(this);
         killTree(family());
     }
 
@@ -134,10 +166,7 @@ public final class ChildProcess implements AutoCloseable {
         List<ProcessHandle> family = family();
         Spawner.signal("STOP", family);
         if (!ProcessStates.awaitStopped(family, STOP_TIMEOUT)) {
-            throw new ServerException(
-                    Reason.PROCESS,
-                    spec.name() + ": process " + processId() + " still runs " + STOP_TIMEOUT.toSeconds()
-                            + " s after SIGSTOP");
+            throw ignored("SIGSTOP", processId(), STOP_TIMEOUT);
         }
     }
 
@@ -148,17 +177,7 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Stops it in good order within the stop timeout, else kills it; nothing if it has ended. */
     public void stop() {
-        forget();
-        end();
-    }
-
-    @Override
-    public void close() {
-        stop();
-    }
-
-    /** For the shutdown hook: as {@link #stop()}. */
-    void end() {
+        LIVING.remove(this);
         List<ProcessHandle> family = family();
         if (process.isAlive()) {
             Spawner.signal("CONT", family);
@@ -166,6 +185,11 @@ public final class ChildProcess implements AutoCloseable {
             awaitQuietly(spec.stopTimeout());
         }
         killTree(family);
+    }
+
+    @Override
+    public void close() {
+        stop();
     }
 
     private List<ProcessHandle> family() {
@@ -176,11 +200,8 @@ public final class ChildProcess implements AutoCloseable {
     private void killTree(List<ProcessHandle> family) {
         family.forEach(ProcessHandle::destroyForcibly);
         for (ProcessHandle member : family) {
-            if (!Spawner.awaitEnd(member, KILL_TIMEOUT)) {
-                throw new ServerException(
-                        Reason.PROCESS,
-                        spec.name() + ": process " + member.pid() + " is still there " + KILL_TIMEOUT.toSeconds()
-                                + " s after SIGKILL");
+            if (!ProcessStates.awaitEnd(member, KILL_TIMEOUT)) {
+                throw ignored("SIGKILL", member.pid(), KILL_TIMEOUT);
             }
         }
         // The kernel is done with it; this JVM notices a moment later, and isAlive must not lag behind the kill.
@@ -196,7 +217,19 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    private void forget() {
-        Living.remove(this);
+    private ServerException ignored(String signal, long pid, Duration timeout) {
+        String what = "process " + pid + " still runs " + timeout.toSeconds() + " s after " + signal;
+        return new ServerException(Reason.PROCESS, spec.name() + ": " + what);
+    }
+
+    private static void stopAll() {
+        for (ChildProcess child = LIVING.poll(); child != null; child = LIVING.poll()) {
+            try {
+                child.stop();
+            } catch (ServerException e) {
+                // The others are still to be stopped.
+                LOG.warn(e.getMessage());
+            }
+        }
     }
 }

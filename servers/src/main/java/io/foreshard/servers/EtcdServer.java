@@ -12,22 +12,13 @@ public final class EtcdServer extends Server {
 
     private static final String SINGLE = "single";
 
-    private final String memberName;
-    private final String cluster;
+    private final List<EtcdMember> cluster;
     private final Map<String, String> flags;
 
-    private EtcdServer(Path folder, int port, Map<String, String> flags) {
-        super("etcd", folder, Ports.of(port, 2));
-        this.memberName = SINGLE;
-        this.cluster = SINGLE + "=" + peerUrl();
-        this.flags = Map.copyOf(flags);
-    }
-
-    private EtcdServer(Path folder, EtcdMember member, List<EtcdMember> members, Map<String, String> flags) {
-        super(member.name(), folder, Ports.given(List.of(member.port(), member.peerPort())));
-        this.memberName = member.name();
-        this.cluster =
-                members.stream().map(one -> one.name() + "=" + one.peerUrl()).collect(Collectors.joining(","));
+    /** @param cluster empty for a member that is alone */
+    private EtcdServer(Path folder, EtcdMember member, List<EtcdMember> cluster, Map<String, String> flags) {
+        super(member.name(), folder, Duration.ofSeconds(60), List.of(member.port(), member.peerPort()));
+        this.cluster = List.copyOf(cluster);
         this.flags = Map.copyOf(flags);
     }
 
@@ -38,17 +29,12 @@ public final class EtcdServer extends Server {
      * @throws ServerException if it is not installed or does not get healthy
      */
     public static EtcdServer start(Path folder) {
-        return start(folder, 0);
+        return start(folder, 0, Map.of());
     }
 
-    /** As {@link #start(Path)} on a port that the caller chose, or on a free one if it is 0. */
-    public static EtcdServer start(Path folder, int port) {
-        return start(folder, port, Map.of());
-    }
-
-    /** @param flags further ones of etcd by their names, e.g. {@code quota-backend-bytes} */
+    /** As {@link #start(Path)} with further flags, on a port that the caller chose, or on a free one if it is 0. */
     public static EtcdServer start(Path folder, int port, Map<String, String> flags) {
-        return Startup.withPorts(port, () -> new EtcdServer(folder, port, flags));
+        return startMember(folder, new EtcdMember("etcd", port, 0), List.of(), flags);
     }
 
     /**
@@ -63,7 +49,7 @@ public final class EtcdServer extends Server {
     /** @param flags further ones of etcd by their names, e.g. {@code quota-backend-bytes} */
     public static EtcdServer startMember(
             Path folder, EtcdMember member, List<EtcdMember> members, Map<String, String> flags) {
-        return Startup.withPorts(member.port(), () -> new EtcdServer(folder, member, members, flags));
+        return launch(member.port(), () -> new EtcdServer(folder, member, members, flags));
     }
 
     /** As etcd's clients want it, e.g. {@code http://127.0.0.1:2379}. */
@@ -73,18 +59,20 @@ public final class EtcdServer extends Server {
     }
 
     @Override
-    ChildProcess.Spec spec() {
+    protected ChildProcess.Spec spec() {
         String client = endpoint();
-        String peer = peerUrl();
+        String peer = "http://127.0.0.1:" + ports().get(1);
+        String members =
+                cluster.stream().map(one -> one.name() + "=" + one.peerUrl()).collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of(
                 Programs.require("etcd", "etcd-server").toString(),
-                "--name=" + memberName,
+                "--name=" + (cluster.isEmpty() ? SINGLE : name()),
                 "--data-dir=" + folder().resolve("data"),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + cluster,
+                "--initial-cluster=" + (cluster.isEmpty() ? SINGLE + "=" + peer : members),
                 "--auto-compaction-retention=1h",
                 "--logger=zap",
                 "--log-level=warn"));
@@ -92,17 +80,8 @@ public final class EtcdServer extends Server {
         return ChildProcess.Spec.of(name(), command, folder(), log());
     }
 
-    private String peerUrl() {
-        return "http://127.0.0.1:" + ports().get(1);
-    }
-
     @Override
-    HealthCheck healthCheck() {
+    protected HealthCheck healthCheck() {
         return HealthChecks.etcd(port());
-    }
-
-    @Override
-    Duration startTimeout() {
-        return Duration.ofSeconds(60);
     }
 }

@@ -11,7 +11,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
 /** The shortest exchange that proves a server works, spoken by hand: no client library is needed to start a server. */
-final class HealthChecks {
+public final class HealthChecks {
+
+    /** Longest wait for one answer. */
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private static final int POSTGRES_PROTOCOL_3 = 3 << 16;
     private static final short KAFKA_API_VERSIONS = 18;
@@ -20,31 +23,38 @@ final class HealthChecks {
 
     /** etcd's own health page: it has a leader and can commit. */
     static HealthCheck etcd(int port) {
-        return () -> {
-            HttpURLConnection connection = (HttpURLConnection)
-                    URI.create("http://127.0.0.1:" + port + "/health").toURL().openConnection();
-            connection.setConnectTimeout(HealthCheck.TIMEOUT_MILLIS);
-            connection.setReadTimeout(HealthCheck.TIMEOUT_MILLIS);
-            try (InputStream body = connection.getInputStream()) {
-                return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"true\"");
-            } finally {
-                connection.disconnect();
-            }
-        };
+        return () -> page(port, "/health").contains("\"true\"");
+    }
+
+    /** The body of an HTTP page of loopback. */
+    public static String page(int port, String path) throws IOException {
+        HttpURLConnection connection = open(port, path);
+        try (InputStream body = connection.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    /** The status code of an HTTP page of loopback. */
+    public static int status(int port, String path) throws IOException {
+        HttpURLConnection connection = open(port, path);
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
     }
 
     /** {@code PONG}, which Redis does not answer while it loads its data. */
-    static HealthCheck redis(int port, String password) {
+    public static HealthCheck redis(int port, String password) {
         String hello = password.isEmpty() ? "" : "AUTH " + password + "\r\n";
-        int answers = password.isEmpty() ? 1 : 2;
+        String expected = password.isEmpty() ? "+PONG" : "+OK\r\n+PONG";
         return () -> {
             try (Socket socket = connect(port)) {
                 socket.getOutputStream().write((hello + "PING\r\n").getBytes(StandardCharsets.UTF_8));
-                String last = "";
-                for (int i = 0; i < answers; i++) {
-                    last = readLine(socket.getInputStream());
-                }
-                return "+PONG".equals(last);
+                byte[] answer = socket.getInputStream().readNBytes(expected.length());
+                return new String(answer, StandardCharsets.UTF_8).equals(expected);
             }
         };
     }
@@ -86,21 +96,16 @@ final class HealthChecks {
 
     private static Socket connect(int port) throws IOException {
         Socket socket = new Socket();
-        socket.connect(new InetSocketAddress(PortLease.loopback(), port), HealthCheck.TIMEOUT_MILLIS);
-        socket.setSoTimeout(HealthCheck.TIMEOUT_MILLIS);
+        socket.connect(new InetSocketAddress(PortLease.loopback(), port), TIMEOUT_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 
-    private static String readLine(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int c = in.read(); c != '\n'; c = in.read()) {
-            if (c < 0 || line.length() > 1024) {
-                throw new IOException("connection ended within an answer");
-            }
-            if (c != '\r') {
-                line.append((char) c);
-            }
-        }
-        return line.toString();
+    private static HttpURLConnection open(int port, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        return connection;
     }
 }

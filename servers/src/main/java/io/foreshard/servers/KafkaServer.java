@@ -1,11 +1,8 @@
 package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -40,7 +38,11 @@ public final class KafkaServer extends Server {
     private final KafkaOptions options;
 
     private KafkaServer(Path folder, KafkaOptions options) {
-        super("kafka", folder, Ports.of(options.port(), options.login() ? 4 : 2));
+        super(
+                "kafka",
+                folder,
+                Duration.ofMinutes(2),
+                options.login() ? List.of(options.port(), 0, 0, 0) : List.of(options.port(), 0));
         this.options = options;
     }
 
@@ -51,7 +53,7 @@ public final class KafkaServer extends Server {
      * @throws ServerException if its jars are not on the class path or it does not get healthy
      */
     public static KafkaServer start(Path folder, KafkaOptions options) {
-        return Startup.withPorts(options.port(), () -> {
+        return launch(options.port(), () -> {
             KafkaServer created = new KafkaServer(folder, options);
             created.format();
             return created;
@@ -122,7 +124,7 @@ public final class KafkaServer extends Server {
     }
 
     @Override
-    ChildProcess.Spec spec() {
+    protected ChildProcess.Spec spec() {
         List<String> command = java("-Xmx" + options.heap());
         if (!options.optimized()) {
             command.add(1, QUICKLY_COMPILED);
@@ -132,13 +134,8 @@ public final class KafkaServer extends Server {
     }
 
     @Override
-    HealthCheck healthCheck() {
+    protected HealthCheck healthCheck() {
         return HealthChecks.kafka(port());
-    }
-
-    @Override
-    Duration startTimeout() {
-        return Duration.ofMinutes(2);
     }
 
     private Path configuration() {
@@ -153,79 +150,58 @@ public final class KafkaServer extends Server {
         requireClassPath();
         List<String> lines = new ArrayList<>();
         properties().forEach((key, value) -> lines.add(key + "=" + value));
-        write(configuration(), lines);
-        copyLogConfiguration();
+        Disk.write(configuration(), lines);
+        Disk.copyResource(KafkaServer.class, "kafka-log4j2.xml", logConfiguration());
         if (Files.exists(data().resolve("meta.properties"))) {
             return;
         }
         List<String> command = java("-Xmx128m", QUICKLY_COMPILED);
-        command.addAll(List.of(
-                "kafka.tools.StorageTool",
-                "format",
-                "--cluster-id",
-                CLUSTER_ID,
-                "--standalone",
-                "--config",
-                configuration().toString()));
+        command.addAll(List.of("kafka.tools.StorageTool", "format", "--standalone", "--cluster-id", CLUSTER_ID));
+        command.addAll(List.of("--config", configuration().toString()));
         Path formatLog = folder().resolve("format.log");
-        try (ChildProcess format =
-                ChildProcess.start(ChildProcess.Spec.of("kafka format", command, folder(), formatLog))) {
-            if (!format.awaitExit(FORMAT_TIMEOUT) || format.exitCode() != 0) {
-                throw new ServerException(
-                        Reason.DIED, "kafka: formatting " + data() + " failed:\n" + LogTail.of(formatLog, 10));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ServerException(Reason.NOT_HEALTHY, "kafka: interrupted while formatting", e);
-        }
+        ChildProcess.run(ChildProcess.Spec.of("kafka format", command, folder(), formatLog), FORMAT_TIMEOUT);
     }
+
+    private record Listener(String name, String protocol, int port, int advertisedPort) {}
 
     private Map<String, String> properties() {
         int controller = ports().get(1);
-        StringBuilder listeners = new StringBuilder("CLIENTS://" + endpoint());
-        StringBuilder advertised = new StringBuilder(listeners);
-        StringBuilder protocols = new StringBuilder("CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        Map<String, String> properties = new LinkedHashMap<>();
-        views().forEach((name, view) -> {
+        List<Listener> listeners = new ArrayList<>();
+        listeners.add(new Listener("CLIENTS", "PLAINTEXT", port(), port()));
+        options.views().forEach((name, view) -> {
             String listener = name.toUpperCase(Locale.ROOT).replace('-', '_');
-            listeners.append(',').append(listener).append("://127.0.0.1:").append(view.listenPort());
-            advertised.append(',').append(listener).append("://127.0.0.1:").append(view.advertisedPort());
-            protocols.append(',').append(listener).append(options.login() ? ":SASL_SSL" : ":PLAINTEXT");
-            if (options.login()) {
-                properties.putAll(KafkaSecurity.ofListener(listener));
-            }
+            String protocol = options.login() ? "SASL_SSL" : "PLAINTEXT";
+            listeners.add(new Listener(listener, protocol, view.listenPort(), view.advertisedPort()));
         });
+        Map<String, String> properties = new LinkedHashMap<>();
         if (options.login()) {
-            String certificates = KafkaSecurity.CERTIFICATES + "://" + certificateBootstrapServers();
-            listeners.append(',').append(certificates);
-            advertised.append(',').append(certificates);
-            protocols.append(',').append(KafkaSecurity.CERTIFICATES).append(":SSL");
+            listeners.add(new Listener("LOGIN", "SASL_SSL", port(LOGIN_PORT), port(LOGIN_PORT)));
+            listeners.add(
+                    new Listener(KafkaSecurity.CERTIFICATES, "SSL", port(CERTIFICATE_PORT), port(CERTIFICATE_PORT)));
+            listeners.stream()
+                    .filter(listener -> listener.protocol().equals("SASL_SSL"))
+                    .forEach(listener -> properties.putAll(KafkaSecurity.ofListener(listener.name())));
             properties.putAll(KafkaSecurity.ofBroker(folder()));
             properties.put("connections.max.reauth.ms", String.valueOf(LOGIN_AGAIN_MILLIS));
         }
-        listeners.append(",CONTROLLER://127.0.0.1:").append(controller);
-        advertised.append(",CONTROLLER://127.0.0.1:").append(controller);
+        listeners.add(new Listener("CONTROLLER", "PLAINTEXT", controller, controller));
         properties.put("process.roles", "broker,controller");
         properties.put("node.id", "1");
         properties.put("controller.quorum.bootstrap.servers", "127.0.0.1:" + controller);
         properties.put("controller.listener.names", "CONTROLLER");
         properties.put("inter.broker.listener.name", "CLIENTS");
-        properties.put("listeners", listeners.toString());
-        properties.put("advertised.listeners", advertised.toString());
-        properties.put("listener.security.protocol.map", protocols.toString());
+        properties.put("listeners", join(listeners, one -> one.name() + "://127.0.0.1:" + one.port()));
+        properties.put(
+                "advertised.listeners", join(listeners, one -> one.name() + "://127.0.0.1:" + one.advertisedPort()));
+        properties.put("listener.security.protocol.map", join(listeners, one -> one.name() + ":" + one.protocol()));
         properties.put("log.dirs", data().toString());
         properties.putAll(SINGLE_BROKER);
         properties.putAll(options.settings());
         return properties;
     }
 
-    private Map<String, KafkaOptions.View> views() {
-        Map<String, KafkaOptions.View> views = new LinkedHashMap<>(options.views());
-        if (options.login()) {
-            int port = port(LOGIN_PORT);
-            views.put("login", new KafkaOptions.View(port, port));
-        }
-        return views;
+    private static String join(List<Listener> listeners, Function<Listener, String> entry) {
+        return listeners.stream().map(entry).collect(Collectors.joining(","));
     }
 
     /** One replica of everything, few partitions of the inner topics, small buffers. */
@@ -254,12 +230,8 @@ public final class KafkaServer extends Server {
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + logConfiguration().toUri(),
                 "-cp",
-                classPath()));
+                System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath())));
         return command;
-    }
-
-    private static String classPath() {
-        return System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath());
     }
 
     private static void requireClassPath() {
@@ -274,16 +246,5 @@ public final class KafkaServer extends Server {
 
     private Path logConfiguration() {
         return folder().resolve("kafka-log4j2.xml");
-    }
-
-    private void copyLogConfiguration() {
-        try (InputStream resource = KafkaServer.class.getResourceAsStream("kafka-log4j2.xml")) {
-            if (resource == null) {
-                throw new IllegalStateException("kafka-log4j2.xml is not beside " + KafkaServer.class);
-            }
-            Files.copy(resource, logConfiguration(), StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot write " + logConfiguration() + ": " + e.getMessage(), e);
-        }
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 public final class LogTail {
 
     private static final int MAX_BYTES = 16 * 1024;
+    private static final int QUOTED_LINES = 20;
 
     private LogTail() {}
 
@@ -28,5 +29,10 @@ public final class LogTail {
         } catch (IOException e) {
             return "(cannot read " + log + ": " + e.getMessage() + ")";
         }
+    }
+
+    /** To follow a message about the process that writes this log. */
+    public static String quote(Path log) {
+        return "; its log " + log + " ends with:\n" + of(log, QUOTED_LINES);
     }
 }

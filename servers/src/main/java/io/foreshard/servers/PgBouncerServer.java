@@ -13,20 +13,20 @@ public final class PgBouncerServer extends Server {
     private final String target;
 
     private PgBouncerServer(Path folder, String target) {
-        super("pgbouncer", folder, Ports.of(0, 1));
+        super("pgbouncer", folder, Duration.ofSeconds(30), List.of(0));
         this.target = target;
     }
 
     /** @param user whom all clients work as; needs no password */
     public static PgBouncerServer start(Path folder, PostgresServer server, String user) {
         String target = " = host=127.0.0.1 port=" + server.port() + " dbname=" + server.database() + " user=" + user;
-        return Startup.withPorts(0, () -> new PgBouncerServer(folder, target));
+        return launch(0, () -> new PgBouncerServer(folder, target));
     }
 
     @Override
-    ChildProcess.Spec spec() {
+    protected ChildProcess.Spec spec() {
         Path configuration = folder().resolve("pgbouncer.ini");
-        write(
+        Disk.write(
                 configuration,
                 List.of(
                         "[databases]",
@@ -41,17 +41,11 @@ public final class PgBouncerServer extends Server {
                         "ignore_startup_parameters = extra_float_digits"));
         List<String> command =
                 List.of(Programs.require("pgbouncer", "pgbouncer").toString(), configuration.toString());
-        ChildProcess.Spec spec = ChildProcess.Spec.of(name(), command, folder(), log());
-        return "root".equals(System.getProperty("user.name")) ? spec.withUser("postgres") : spec;
+        return PostgresServer.asSystemUser(ChildProcess.Spec.of(name(), command, folder(), log()));
     }
 
     @Override
-    HealthCheck healthCheck() {
+    protected HealthCheck healthCheck() {
         return HealthChecks.postgres(port(), "any");
-    }
-
-    @Override
-    Duration startTimeout() {
-        return Duration.ofSeconds(30);
     }
 }

@@ -12,10 +12,10 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +37,11 @@ public final class PortLease implements AutoCloseable {
 
     private final int port;
     private final FileLock lock;
-    private final Socket hold;
+    private final Socket hold = new Socket();
 
-    private PortLease(int port, FileLock lock, Socket hold) {
+    private PortLease(int port, FileLock lock) {
         this.port = port;
         this.lock = lock;
-        this.hold = hold;
     }
 
     /** @throws ServerException if no port of the range can be had */
@@ -61,11 +60,7 @@ public final class PortLease implements AutoCloseable {
 
     /** Several leases at once, in no particular order. */
     public static List<PortLease> take(int count) {
-        List<PortLease> leases = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            leases.add(take());
-        }
-        return leases;
+        return Stream.generate(PortLease::take).limit(count).toList();
     }
 
     /** Whether a server could listen on this loopback port right now. */
@@ -74,7 +69,7 @@ public final class PortLease implements AutoCloseable {
     }
 
     /** Always IPv4, where the servers listen. */
-    static InetAddress loopback() throws UnknownHostException {
+    public static InetAddress loopback() throws UnknownHostException {
         return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     }
 
@@ -97,11 +92,12 @@ public final class PortLease implements AutoCloseable {
             if (lock == null) {
                 return Optional.empty();
             }
-            Optional<Socket> hold = canBind(port, false) ? bind(port, true) : Optional.empty();
-            if (hold.isEmpty()) {
-                lock.release();
+            PortLease lease = new PortLease(port, lock);
+            if (canBind(port, false) && bind(lease.hold, port, true)) {
+                return Optional.of(lease);
             }
-            return hold.map(socket -> new PortLease(port, lock, socket));
+            lease.close();
+            return Optional.empty();
         } catch (OverlappingFileLockException leasedByThisJvm) {
             return Optional.empty();
         } catch (IOException e) {
@@ -110,45 +106,35 @@ public final class PortLease implements AutoCloseable {
     }
 
     private static boolean canBind(int port, boolean shared) {
-        Optional<Socket> socket = bind(port, shared);
-        socket.ifPresent(PortLease::close);
-        return socket.isPresent();
-    }
-
-    /**
-     * A socket that is bound and does not listen: a child process that is being forked inherits it for a moment, and
-     * one that listened would keep servers off the port after it was closed here.
-     *
-     * @param shared as servers bind: connections of an earlier life in TIME_WAIT do not block the port
-     */
-    private static Optional<Socket> bind(int port, boolean shared) {
-        Socket socket = new Socket();
-        try {
-            socket.setReuseAddress(shared);
-            socket.bind(new InetSocketAddress(loopback(), port));
-            return Optional.of(socket);
-        } catch (IOException taken) {
-            close(socket);
-            return Optional.empty();
-        }
-    }
-
-    private static void close(Socket socket) {
-        try {
-            socket.close();
+        try (Socket socket = new Socket()) {
+            return bind(socket, port, shared);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot close a socket that was only bound", e);
         }
     }
 
+    /**
+     * Binds a socket that does not listen: a child process that is being forked inherits it for a moment, and
+     * one that listened would keep servers off the port after it was closed here.
+     *
+     * @param shared as servers bind: connections of an earlier life in TIME_WAIT do not block the port
+     */
+    private static boolean bind(Socket socket, int port, boolean shared) {
+        try {
+            socket.setReuseAddress(shared);
+            socket.bind(new InetSocketAddress(loopback(), port));
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
     /** One channel for the life of the JVM: POSIX drops all locks of a process on a file when it closes any channel. */
     private static synchronized FileChannel lockFile() throws IOException {
-        FileChannel open = lockFile;
-        if (open == null) {
-            open = FileChannel.open(lockPath(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            lockFile = open;
+        if (lockFile == null) {
+            lockFile = FileChannel.open(lockPath(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
-        return open;
+        return lockFile;
     }
 
     private static Path lockPath() {

@@ -4,8 +4,6 @@ import io.foreshard.servers.ServerException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.List;
 public final class PostgresServer extends Server {
 
     private static final String SYSTEM_USER = "postgres";
+    private static final boolean ROOT = "root".equals(System.getProperty("user.name"));
     private static final Duration TOOL_TIMEOUT = Duration.ofSeconds(90);
     /** A socket's path may have 107 bytes; what PostgreSQL appends to the folder takes up to 20 of them. */
     private static final int MAX_SOCKET_FOLDER = 85;
@@ -32,11 +31,13 @@ public final class PostgresServer extends Server {
             """;
 
     private final PostgresOptions options;
-    private final boolean root = "root".equals(System.getProperty("user.name"));
 
     private PostgresServer(Path folder, PostgresOptions options) {
-        super("postgres", folder, Ports.of(options.port(), 1));
+        super("postgres", folder, Duration.ofSeconds(90), List.of(options.port()));
         this.options = options;
+        if (ROOT) {
+            giveFolderToSystemUser();
+        }
     }
 
     /**
@@ -46,7 +47,7 @@ public final class PostgresServer extends Server {
      * @throws ServerException if it is not installed, its user cannot reach the folder, or it does not get healthy
      */
     public static PostgresServer start(Path folder, PostgresOptions options) {
-        PostgresServer server = Startup.withPorts(options.port(), () -> {
+        PostgresServer server = launch(options.port(), () -> {
             PostgresServer created = new PostgresServer(folder, options);
             created.createCluster();
             return created;
@@ -67,7 +68,7 @@ public final class PostgresServer extends Server {
      * @param folder gets its data, socket and log; data of an earlier life is deleted
      */
     public static PostgresServer startStandby(Path folder, PostgresOptions options, PostgresServer primary) {
-        return Startup.withPorts(options.port(), () -> {
+        return launch(options.port(), () -> {
             PostgresServer created = new PostgresServer(folder, options);
             created.copyFrom(primary);
             return created;
@@ -78,7 +79,7 @@ public final class PostgresServer extends Server {
     public void restartAsStandbyOf(PostgresServer primary) {
         stop();
         copyFrom(primary);
-        startAndWait();
+        restart();
     }
 
     /** Returns once a standby has every commit that this server has acknowledged, and will have the next ones. */
@@ -88,14 +89,7 @@ public final class PostgresServer extends Server {
 
     /** Makes a standby a primary; returns when it takes writes. */
     public void promote() {
-        run(
-                "pg_ctl",
-                List.of(
-                        Programs.requirePostgres("pg_ctl").toString(),
-                        "promote",
-                        "--wait",
-                        "--silent",
-                        "--pgdata=" + data()));
+        run("pg_ctl", List.of("promote", "--wait", "--silent", "--pgdata=" + data()));
     }
 
     /** E.g. {@code jdbc:postgresql://127.0.0.1:5432/foreshard}. */
@@ -117,31 +111,17 @@ public final class PostgresServer extends Server {
     }
 
     @Override
-    ChildProcess.Spec spec() {
-        List<String> command = new ArrayList<>(List.of(
-                Programs.requirePostgres("postgres").toString(),
-                "-D",
-                data().toString(),
-                "-c",
-                "listen_addresses=127.0.0.1",
-                "-c",
-                "port=" + port(),
-                "-c",
-                "unix_socket_directories=" + socketFolder()));
-        options.settings().forEach((parameter, value) -> command.addAll(List.of("-c", parameter + "=" + value)));
+    protected ChildProcess.Spec spec() {
+        List<String> arguments = new ArrayList<>(List.of("-D", data().toString()));
+        arguments.addAll(List.of("-h", "127.0.0.1", "-p", Integer.toString(port()), "-k", socketFolder()));
+        options.settings().forEach((parameter, value) -> arguments.addAll(List.of("-c", parameter + "=" + value)));
         // INT is PostgreSQL's fast shutdown; TERM would wait for its clients to leave.
-        return asSystemUser(ChildProcess.Spec.of(name(), command, folder(), log()))
-                .withStop("INT", Duration.ofSeconds(15));
+        return program("postgres", arguments).withStop("INT", Duration.ofSeconds(15));
     }
 
     @Override
-    HealthCheck healthCheck() {
+    protected HealthCheck healthCheck() {
         return HealthChecks.postgres(port(), options.user());
-    }
-
-    @Override
-    Duration startTimeout() {
-        return Duration.ofSeconds(90);
     }
 
     private Path data() {
@@ -153,15 +133,11 @@ public final class PostgresServer extends Server {
     }
 
     private void createCluster() {
-        if (root) {
-            giveFolderToSystemUser();
-        }
         if (Files.exists(data().resolve("PG_VERSION"))) {
             return;
         }
         Path passwordFile = folder().resolve("initial-password");
-        List<String> command = new ArrayList<>(List.of(
-                Programs.requirePostgres("initdb").toString(),
+        List<String> arguments = new ArrayList<>(List.of(
                 "--pgdata=" + data(),
                 "--username=" + options.user(),
                 "--auth=" + (options.password().isEmpty() ? "trust" : "scram-sha-256"),
@@ -169,11 +145,11 @@ public final class PostgresServer extends Server {
                 "--locale=C.UTF-8",
                 "--no-sync"));
         if (!options.password().isEmpty()) {
-            write(passwordFile, List.of(options.password()));
-            command.add("--pwfile=" + passwordFile);
+            Disk.write(passwordFile, List.of(options.password()));
+            arguments.add("--pwfile=" + passwordFile);
         }
-        run("initdb", command);
-        delete(passwordFile);
+        run("initdb", arguments);
+        TemporaryFolder.delete(passwordFile);
     }
 
     private void createDatabase() {
@@ -191,17 +167,16 @@ public final class PostgresServer extends Server {
     /** Runs a script with psql, in the database {@code postgres}. */
     public void execute(String sql) {
         Path script = folder().resolve("script.sql");
-        write(script, List.of(sql));
+        Disk.write(script, List.of(sql));
         run(
                 "psql",
                 List.of(
-                        Programs.requirePostgres("psql").toString(),
                         "--no-psqlrc",
                         "--quiet",
                         "--set=ON_ERROR_STOP=1",
                         "--file=" + script,
                         connection() + " dbname=postgres"));
-        delete(script);
+        TemporaryFolder.delete(script);
     }
 
     /** Of the superuser, as libpq takes it. */
@@ -211,14 +186,10 @@ public final class PostgresServer extends Server {
     }
 
     private void copyFrom(PostgresServer primary) {
-        if (root) {
-            giveFolderToSystemUser();
-        }
         TemporaryFolder.delete(data());
         run(
                 "pg_basebackup",
                 List.of(
-                        Programs.requirePostgres("pg_basebackup").toString(),
                         "--pgdata=" + data(),
                         "--dbname=" + primary.connection(),
                         "--write-recovery-conf",
@@ -226,32 +197,28 @@ public final class PostgresServer extends Server {
                         "--no-sync"));
     }
 
-    private void run(String tool, List<String> command) {
-        Path toolLog = folder().resolve(tool + ".log");
-        try (ChildProcess process =
-                ChildProcess.start(asSystemUser(ChildProcess.Spec.of(tool, command, folder(), toolLog)))) {
-            boolean ended = process.awaitExit(TOOL_TIMEOUT);
-            if (!ended || process.exitCode() != 0) {
-                throw new ServerException(
-                        Reason.DIED,
-                        "postgres: " + tool + " in " + folder() + " "
-                                + (ended ? "failed" : "did not end within " + TOOL_TIMEOUT.toSeconds() + " s") + ":\n"
-                                + LogTail.of(toolLog, 10));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ServerException(Reason.NOT_HEALTHY, "postgres: interrupted during " + tool, e);
-        }
+    private void run(String tool, List<String> arguments) {
+        ChildProcess.run(program(tool, arguments), TOOL_TIMEOUT);
     }
 
-    private ChildProcess.Spec asSystemUser(ChildProcess.Spec spec) {
-        return root ? spec.withUser(SYSTEM_USER) : spec;
+    private ChildProcess.Spec program(String name, List<String> arguments) {
+        List<String> command = new ArrayList<>(arguments);
+        command.add(0, Programs.requirePostgres(name).toString());
+        return asSystemUser(ChildProcess.Spec.of(name, command, folder(), folder().resolve(name + ".log")));
+    }
+
+    static ChildProcess.Spec asSystemUser(ChildProcess.Spec spec) {
+        return ROOT ? spec.withUser(SYSTEM_USER) : spec;
     }
 
     private void giveFolderToSystemUser() {
-        for (Path above = folder().getParent(); above != null; above = above.getParent()) {
-            requireReachable(above);
-        }
+        Disk.closedFolderAbove(folder()).ifPresent(above -> {
+            throw new ServerException(
+                    Reason.FOLDER,
+                    "postgres: the user '" + SYSTEM_USER + "' cannot reach " + folder() + ", because " + above
+                            + " is closed to that user (" + Disk.permissions(above)
+                            + "); choose a folder below /tmp or /var/tmp, or run as another user than root");
+        });
         try {
             UserPrincipal owner =
                     folder().getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(SYSTEM_USER);
@@ -262,29 +229,6 @@ public final class PostgresServer extends Server {
                     "postgres: there is no system user '" + SYSTEM_USER
                             + "'; install PostgreSQL with: apt-get install postgresql",
                     e);
-        }
-    }
-
-    private void requireReachable(Path above) {
-        try {
-            if (!Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_EXECUTE)) {
-                throw new ServerException(
-                        Reason.FOLDER,
-                        "postgres: the user '" + SYSTEM_USER + "' cannot reach " + folder() + ", because " + above
-                                + " is closed to that user ("
-                                + PosixFilePermissions.toString(Files.getPosixFilePermissions(above))
-                                + "); choose a folder below /tmp or /var/tmp, or run as another user than root");
-            }
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot read the permissions of " + above, e);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot delete " + file + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.foreshard.servers;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,12 +8,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** States of processes as the kernel reports them, by {@code /proc}. */
-final class ProcessStates {
+public final class ProcessStates {
 
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private static final String DEAD = "ZX";
+
+    /** Stopped, traced or dead. */
+    private static final String RESTING = "Tt" + DEAD;
 
     private ProcessStates() {}
 
@@ -23,8 +30,18 @@ final class ProcessStates {
      * @return whether they have stopped, or are gone
      */
     static boolean awaitStopped(List<ProcessHandle> processes, Duration timeout) {
+        return await(() -> processes.stream().allMatch(process -> allThreadsIn(RESTING, process)), timeout);
+    }
+
+    /** Whether it ends in time, or becomes a zombie that a container without an init process never reaps. */
+    public static boolean awaitEnd(ProcessHandle process, Duration timeout) {
+        return await(() -> !process.isAlive() || allThreadsIn(DEAD, process), timeout);
+    }
+
+    /** Also while interrupted: what was signalled obeys soon. */
+    private static boolean await(BooleanSupplier condition, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (!processes.stream().allMatch(ProcessStates::isStopped)) {
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 return false;
             }
@@ -33,20 +50,19 @@ final class ProcessStates {
         return true;
     }
 
-    private static boolean isStopped(ProcessHandle process) {
-        Path threads = Path.of("/proc", Long.toString(process.pid()), "task");
-        try (Stream<Path> all = Files.list(threads)) {
-            return all.allMatch(thread -> rests(thread.resolve("stat")));
-        } catch (IOException gone) {
+    private static boolean allThreadsIn(String states, ProcessHandle process) {
+        File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
+        if (threads == null) {
             return !process.isAlive();
         }
+        return Stream.of(threads).allMatch(thread -> isIn(states, thread.toPath()));
     }
 
-    /** Whether a thread is stopped, traced, dead or gone. */
-    private static boolean rests(Path stat) {
+    /** Whether a thread has one of these states, or is gone. */
+    private static boolean isIn(String states, Path task) {
         try {
-            String text = Files.readString(stat);
-            return "TtZX".indexOf(text.charAt(text.lastIndexOf(')') + 2)) >= 0;
+            String text = Files.readString(task.resolve("stat"));
+            return states.indexOf(text.charAt(text.lastIndexOf(')') + 2)) >= 0;
         } catch (IOException gone) {
             return true;
         }

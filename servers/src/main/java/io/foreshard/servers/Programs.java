@@ -1,24 +1,37 @@
 package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
-import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds installed programs; a missing one is named together with the Debian package that brings it. */
+/** Finds and runs installed programs; a missing one is named together with the Debian package that brings it. */
 public final class Programs {
 
     private static final Path POSTGRES_VERSIONS = Path.of("/usr/lib/postgresql");
-    private static final Pattern VERSION = Pattern.compile("[0-9]+");
+    private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin";
 
     private Programs() {}
+
+    /** @param output standard output and error */
+    public record Result(int exitCode, String output) {}
+
+    /** Runs a short program to its end; one that may hang is for {@link ChildProcess#run}. */
+    public static Result run(List<String> command) {
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Result(process.onExit().join().exitValue(), output);
+        } catch (IOException e) {
+            throw new ServerException(Reason.PROCESS, "cannot start " + command.get(0) + ": " + e.getMessage(), e);
+        }
+    }
 
     /**
      * A program on the PATH or in the system's own folders.
@@ -26,13 +39,19 @@ public final class Programs {
      * @throws ServerException naming the package if it is not installed
      */
     public static Path require(String program, String debianPackage) {
-        return find(program).orElseThrow(() -> missing(program, debianPackage));
+        return find(program)
+                .orElseThrow(() -> new ServerException(
+                        Reason.MISSING_BINARY,
+                        "the program '" + program + "' is not installed; install it with: apt-get install "
+                                + debianPackage));
     }
 
     /** A program on the PATH or in the system's own folders, if it exists. */
     public static Optional<Path> find(String program) {
-        return searchPath()
-                .map(folder -> folder.resolve(program))
+        String path = System.getenv().getOrDefault("PATH", "") + ":" + SYSTEM_PATH;
+        return Stream.of(path.split(":"))
+                .filter(folder -> !folder.isEmpty())
+                .map(folder -> Path.of(folder, program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
@@ -51,44 +70,13 @@ public final class Programs {
                             Reason.MISSING_BINARY,
                             "FORESHARD_POSTGRES_BIN: there is no program '" + program + "' in " + chosen));
         }
-        return postgresFolders().stream()
-                .map(folder -> folder.resolve(program))
+        return Disk.list(POSTGRES_VERSIONS, "*").stream()
+                .map(folder -> folder.getFileName().toString())
+                .filter(version -> version.matches("[0-9]+"))
+                .sorted(Comparator.<String>comparingInt(Integer::parseInt).reversed())
+                .map(version -> POSTGRES_VERSIONS.resolve(Path.of(version, "bin", program)))
                 .filter(Files::isExecutable)
                 .findFirst()
-                .or(() -> find(program))
-                .orElseThrow(() -> missing(program, "postgresql"));
-    }
-
-    private static List<Path> postgresFolders() {
-        if (!Files.isDirectory(POSTGRES_VERSIONS)) {
-            return List.of();
-        }
-        try (Stream<Path> versions = Files.list(POSTGRES_VERSIONS)) {
-            return versions.filter(path ->
-                            VERSION.matcher(path.getFileName().toString()).matches())
-                    .sorted(Comparator.comparingInt((Path path) ->
-                                    Integer.parseInt(path.getFileName().toString()))
-                            .reversed())
-                    .map(path -> path.resolve("bin"))
-                    .toList();
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot list " + POSTGRES_VERSIONS + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static Stream<Path> searchPath() {
-        List<String> folders = new ArrayList<>();
-        String path = System.getenv("PATH");
-        if (path != null) {
-            folders.addAll(List.of(path.split(Pattern.quote(File.pathSeparator), -1)));
-        }
-        folders.addAll(List.of("/usr/local/bin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/sbin", "/sbin"));
-        return folders.stream().filter(folder -> !folder.isEmpty()).map(Path::of);
-    }
-
-    private static ServerException missing(String program, String debianPackage) {
-        return new ServerException(
-                Reason.MISSING_BINARY,
-                "the program '" + program + "' is not installed; install it with: apt-get install " + debianPackage);
+                .orElseGet(() -> require(program, "postgresql"));
     }
 }

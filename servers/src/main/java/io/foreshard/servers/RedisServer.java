@@ -11,7 +11,7 @@ public final class RedisServer extends Server {
     private final RedisOptions options;
 
     private RedisServer(Path folder, RedisOptions options) {
-        super("redis", folder, Ports.of(options.port(), 1));
+        super("redis", folder, Duration.ofSeconds(60), List.of(options.port()));
         this.options = options;
     }
 
@@ -22,7 +22,7 @@ public final class RedisServer extends Server {
      * @throws ServerException if it is not installed or does not get healthy
      */
     public static RedisServer start(Path folder, RedisOptions options) {
-        return Startup.withPorts(options.port(), () -> new RedisServer(folder, options));
+        return launch(options.port(), () -> new RedisServer(folder, options));
     }
 
     /** As {@link #start(Path, RedisOptions)} with {@link RedisOptions#relaxedStore()}. */
@@ -36,7 +36,7 @@ public final class RedisServer extends Server {
     }
 
     @Override
-    ChildProcess.Spec spec() {
+    protected ChildProcess.Spec spec() {
         List<String> lines = new ArrayList<>(List.of(
                 "bind 127.0.0.1",
                 "port " + port(),
@@ -49,18 +49,13 @@ public final class RedisServer extends Server {
         }
         options.settings().forEach((setting, value) -> lines.add(setting + " " + value));
         Path configuration = folder().resolve("redis.conf");
-        write(configuration, lines);
+        Disk.write(configuration, lines);
         String program = Programs.require("redis-server", "redis-server").toString();
         return ChildProcess.Spec.of(name(), List.of(program, configuration.toString()), folder(), log());
     }
 
     @Override
-    HealthCheck healthCheck() {
+    protected HealthCheck healthCheck() {
         return HealthChecks.redis(port(), options.password());
-    }
-
-    @Override
-    Duration startTimeout() {
-        return Duration.ofSeconds(60);
     }
 }

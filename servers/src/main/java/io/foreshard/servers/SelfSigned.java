@@ -2,8 +2,6 @@ package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -37,31 +36,24 @@ public record SelfSigned(KeyStore store, X509Certificate certificate) {
 
     /** @param days when the two days begin, from today: with -3 it has expired */
     public static SelfSigned create(Path folder, String name, String algorithm, int days) {
-        Path file = folder.resolve(name + ".p12");
-        String start = (days < 0 ? "" : "+") + days + "d";
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", file.toString()));
-        command.addAll(List.of(("-genkeypair -alias it -storetype PKCS12 -validity 2 -ext san=ip:127.0.0.1 -keyalg "
-                        + algorithm + " -startdate " + start + " -dname CN=" + name + " -storepass "
-                        + new String(PASSWORD))
-                .split(" ")));
+        return create(folder, name, algorithm, days, 2);
+    }
+
+    /** Leaves both in {@code NAME.p12}. */
+    static SelfSigned create(Path folder, String name, String algorithm, int firstDay, int validDays) {
+        Path file = folder.resolve(name + ".p12").toAbsolutePath();
+        String keytool = JavaProgram.path().resolveSibling("keytool").toString();
+        List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keystore", file.toString()));
+        command.addAll(List.of("-storetype", "PKCS12", "-storepass", new String(PASSWORD), "-alias", "it"));
+        command.addAll(List.of("-keyalg", algorithm, "-dname", "CN=" + name, "-ext", "san=ip:127.0.0.1"));
+        command.addAll(List.of("-startdate", (firstDay < 0 ? "" : "+") + firstDay + "d", "-validity", "" + validDays));
+        Path log = folder.resolve("keytool.log");
+        ChildProcess.run(ChildProcess.Spec.of("keytool", command, folder, log), Duration.ofMinutes(1));
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (process.waitFor() != 0) {
-                throw new ServerException(Reason.DIED, "keytool: " + output);
-            }
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            try (InputStream in = Files.newInputStream(file)) {
-                store.load(in, PASSWORD);
-            }
+            KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD);
             return new SelfSigned(store, (X509Certificate) store.getCertificate("it"));
         } catch (IOException | GeneralSecurityException e) {
             throw new ServerException(Reason.FOLDER, "cannot make a certificate in " + folder, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ServerException(Reason.DIED, "interrupted while keytool worked", e);
         }
     }
 

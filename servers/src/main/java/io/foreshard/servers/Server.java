@@ -1,43 +1,69 @@
 package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One real server on loopback ports of its own, in a folder of its own that outlives it: stopping, killing and
  * restarting keep port and data. Closing it gives the ports back. Not thread-safe: one owner.
  */
-public abstract sealed class Server implements AutoCloseable
-        permits EtcdServer, KafkaServer, PgBouncerServer, PostgresServer, RedisServer {
+public abstract class Server implements AutoCloseable {
 
-    private static final int TAIL_LINES = 15;
-    private static final Duration POLL = Duration.ofMillis(40);
+    private static final int START_ATTEMPTS = 4;
 
     private final String name;
     private final Path folder;
-    private final Ports ports;
+    private final Duration startTimeout;
+    private final List<Integer> ports;
+    private final List<PortLease> leases = new ArrayList<>();
     private @Nullable ChildProcess process;
 
-    Server(String name, Path folder, Ports ports) {
+    /**
+     * @param startTimeout how long a start may take on a busy machine
+     * @param ports the one for its clients first; for each 0 a free one is leased until the server is closed
+     */
+    protected Server(String name, Path folder, Duration startTimeout, List<Integer> ports) {
         this.name = name;
-        this.folder = createFolder(folder);
-        this.ports = ports;
+        this.folder = folder.toAbsolutePath().normalize();
+        Disk.attempt("create the folder " + folder, () -> Files.createDirectories(folder));
+        this.startTimeout = startTimeout;
+        this.ports = ports.stream().map(port -> port > 0 ? port : lease()).toList();
+    }
+
+    private int lease() {
+        PortLease lease = PortLease.take();
+        leases.add(lease);
+        return lease.port();
+    }
+
+    /** Starts a server; one that lost its free port to a stranger between choice and use is tried again on another. */
+    static <S extends Server> S launch(int chosenPort, Supplier<S> factory) {
+        for (int attempt = 1; ; attempt++) {
+            S server = factory.get();
+            try {
+                server.restart();
+                return server;
+            } catch (ServerException e) {
+                server.close();
+                if (e.reason() != Reason.PORT_TAKEN || chosenPort > 0 || attempt == START_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** What to run; asked at every start. */
-    abstract ChildProcess.Spec spec();
+    protected abstract ChildProcess.Spec spec();
 
-    abstract HealthCheck healthCheck();
-
-    /** How long a start may take on a busy machine. */
-    abstract Duration startTimeout();
+    protected abstract HealthCheck healthCheck();
 
     /** Host and port as its clients write them, e.g. {@code 127.0.0.1:2379}. */
     public String endpoint() {
@@ -46,10 +72,10 @@ public abstract sealed class Server implements AutoCloseable
 
     /** The loopback port its clients use. */
     public int port() {
-        return ports.client();
+        return ports.get(0);
     }
 
-    Ports ports() {
+    List<Integer> ports() {
         return ports;
     }
 
@@ -111,22 +137,11 @@ public abstract sealed class Server implements AutoCloseable
      */
     public void restart() {
         stop();
-        startAndWait();
-    }
-
-    /** Stops it for good and gives its ports back; the folder stays. */
-    @Override
-    public void close() {
-        stop();
-        ports.close();
-    }
-
-    final void startAndWait() {
-        ports.requireFree(name);
+        ports.forEach(this::requireFree);
         ChildProcess started = ChildProcess.start(spec());
         process = started;
         try {
-            awaitHealth(started);
+            healthCheck().await(name + " on " + endpoint(), started, startTimeout);
         } catch (InterruptedException e) {
             started.kill();
             Thread.currentThread().interrupt();
@@ -137,37 +152,11 @@ public abstract sealed class Server implements AutoCloseable
         }
     }
 
-    private void awaitHealth(ChildProcess started) throws InterruptedException {
-        long deadline = System.nanoTime() + startTimeout().toNanos();
-        String lastAnswer = "no answer";
-        do {
-            if (started.awaitExit(POLL)) {
-                throw died(started);
-            }
-            try {
-                if (healthCheck().answers()) {
-                    return;
-                }
-                lastAnswer = "still starting";
-            } catch (IOException notYet) {
-                lastAnswer = String.valueOf(notYet.getMessage());
-            }
-        } while (System.nanoTime() < deadline);
-        throw new ServerException(
-                Reason.NOT_HEALTHY,
-                name + " on " + endpoint() + " was not healthy within "
-                        + startTimeout().toSeconds()
-                        + " s (" + lastAnswer + "); its log " + log() + " ends with:\n"
-                        + LogTail.of(log(), TAIL_LINES));
-    }
-
-    private ServerException died(ChildProcess started) {
-        String tail = LogTail.of(log(), TAIL_LINES);
-        boolean portTaken = tail.toLowerCase(Locale.ROOT).contains("address already in use");
-        return new ServerException(
-                portTaken ? Reason.PORT_TAKEN : Reason.DIED,
-                name + " ended with code " + started.exitCode() + " while starting on " + endpoint() + "; its log "
-                        + log() + " ends with:\n" + tail);
+    /** Stops it for good and gives its ports back; the folder stays. */
+    @Override
+    public void close() {
+        stop();
+        leases.forEach(PortLease::close);
     }
 
     private ChildProcess running() {
@@ -177,19 +166,12 @@ public abstract sealed class Server implements AutoCloseable
         return process;
     }
 
-    static Path createFolder(Path folder) {
-        try {
-            return Files.createDirectories(folder).toAbsolutePath().normalize();
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot create the folder " + folder + ": " + e.getMessage(), e);
-        }
-    }
-
-    static void write(Path file, List<String> lines) {
-        try {
-            Files.write(file, lines);
-        } catch (IOException e) {
-            throw new ServerException(Reason.FOLDER, "cannot write " + file + ": " + e.getMessage(), e);
+    private void requireFree(int port) {
+        if (!PortLease.isFree(port)) {
+            throw new ServerException(
+                    Reason.PORT_TAKEN,
+                    name + ": port " + port + " is taken by another process; stop that process (ss -ltnp shows"
+                            + " it) or choose another port");
         }
     }
 }

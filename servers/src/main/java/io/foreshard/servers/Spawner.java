@@ -2,14 +2,10 @@ package io.foreshard.servers;
 
 import io.foreshard.servers.ServerException.Reason;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,7 +23,6 @@ final class Spawner {
         return thread;
     });
 
-    private static final Duration POLL = Duration.ofMillis(50);
     private static final Optional<Path> SETPRIV = Programs.find("setpriv");
     private static final Optional<Path> SETSID = Programs.find("setsid");
     private static final boolean TIES_TO_PARENT = SETPRIV.isPresent() && knowsParentDeathSignal(SETPRIV.get());
@@ -52,29 +47,14 @@ final class Spawner {
     static List<String> prefix(String user) {
         List<String> prefix = new ArrayList<>();
         SETSID.ifPresent(program -> prefix.add(program.toString()));
-        prefix.addAll(privileges(user));
-        return prefix;
-    }
-
-    private static List<String> privileges(String user) {
-        if (SETPRIV.isEmpty()) {
-            if (user.isEmpty()) {
-                return List.of();
-            }
-            throw new ServerException(
-                    Reason.MISSING_BINARY,
-                    "the program 'setpriv' is needed to run as user '" + user
-                            + "'; install it with: apt-get install util-linux");
+        if (TIES_TO_PARENT || !user.isEmpty()) {
+            prefix.add(Programs.require("setpriv", "util-linux").toString());
         }
-        List<String> prefix = new ArrayList<>();
         if (TIES_TO_PARENT) {
             prefix.addAll(List.of("--pdeathsig", "KILL"));
         }
         if (!user.isEmpty()) {
             prefix.addAll(List.of("--reuid", user, "--regid", user, "--init-groups"));
-        }
-        if (!prefix.isEmpty()) {
-            prefix.add(0, SETPRIV.get().toString());
         }
         return prefix;
     }
@@ -105,49 +85,10 @@ final class Spawner {
         }
     }
 
-    /** Waits for its end, also while interrupted: what was killed ends soon; whether it has ended. */
-    static boolean awaitEnd(ProcessHandle process, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!isGone(process)) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            awaitBriefly(process);
-        }
-        return true;
-    }
-
-    private static void awaitBriefly(ProcessHandle process) {
-        try {
-            process.onExit()
-                    .completeOnTimeout(process, POLL.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
-    }
-
-    /** Ended, or a zombie that a container without an init process never reaps. */
-    private static boolean isGone(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return true;
-        }
-        try {
-            String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
-            return stat.charAt(stat.lastIndexOf(')') + 2) == 'Z';
-        } catch (IOException noSuchProcess) {
-            return !process.isAlive();
-        }
-    }
-
     private static boolean knowsParentDeathSignal(Path setpriv) {
         try {
-            Process help = new ProcessBuilder(setpriv.toString(), "--help")
-                    .redirectErrorStream(true)
-                    .start();
-            String text = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return text.contains("--pdeathsig");
-        } catch (IOException unusable) {
+            return Programs.run(List.of(setpriv.toString(), "--help")).output().contains("--pdeathsig");
+        } catch (ServerException unusable) {
             return false;
         }
     }

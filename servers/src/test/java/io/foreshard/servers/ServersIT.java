@@ -198,7 +198,8 @@ class ServersIT {
     void aTakenPortIsOneClearMessage() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             ServerException e = assertThrows(
-                    ServerException.class, () -> EtcdServer.start(folder.resolve("etcd"), taken.getLocalPort()));
+                    ServerException.class,
+                    () -> EtcdServer.start(folder.resolve("etcd"), taken.getLocalPort(), Map.of()));
             assertEquals(Reason.PORT_TAKEN, e.reason());
             assertTrue(e.getMessage().contains(String.valueOf(taken.getLocalPort())), e.getMessage());
         }
@@ -243,7 +244,7 @@ class ServersIT {
                 ProcessHandle.of(Long.parseLong(Files.readString(pidFile))).orElseThrow();
         // Only the JVM, as the kernel's out-of-memory killer would do it.
         ProcessHandle.of(jvm.processId()).orElseThrow().destroyForcibly();
-        assertTrue(Spawner.awaitEnd(redis, java.time.Duration.ofSeconds(5)));
+        assertTrue(ProcessStates.awaitEnd(redis, java.time.Duration.ofSeconds(5)));
         jvm.kill();
     }
 
