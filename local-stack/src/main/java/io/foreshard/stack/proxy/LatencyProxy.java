@@ -9,9 +9,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -28,7 +27,7 @@ public final class LatencyProxy implements AutoCloseable {
     private static final WriteBufferWaterMark SOCKET_BUFFER = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
     private final EventLoops loops = new EventLoops(THREADS);
-    private final Map<String, Link> links = new LinkedHashMap<>();
+    private final List<Link> links = new ArrayList<>();
 
     /**
      * Starts listening.
@@ -44,41 +43,18 @@ public final class LatencyProxy implements AutoCloseable {
         }
     }
 
-    /** How many links a predicate selects; all of them get the state. */
-    public int setState(Predicate<LinkSpec> selected, LinkState state) {
-        List<Link> changed = select(selected);
-        changed.forEach(link -> link.setState(state));
-        return changed.size();
-    }
-
-    /** How many links a predicate selects; all of them get the round trip, in milliseconds. */
-    public int setRoundTripMillis(Predicate<LinkSpec> selected, double millis) {
-        List<Link> changed = select(selected);
-        changed.forEach(link -> link.setRoundTripMillis(millis));
-        return changed.size();
-    }
-
-    /** How many links a predicate selects; all of them lead to this port from now on, and their connections end. */
-    public int setTargetPort(Predicate<LinkSpec> selected, int port) {
-        List<Link> changed = select(selected);
-        changed.forEach(link -> link.setTargetPort(port));
-        return changed.size();
-    }
-
-    /** What every link does and has done. */
-    public List<LinkReport> report() {
-        return links.values().stream().map(LinkReport::of).toList();
-    }
-
     @Override
     public void close() {
         loops.close();
     }
 
-    private List<Link> select(Predicate<LinkSpec> selected) {
-        return links.values().stream()
-                .filter(link -> selected.test(link.spec()))
-                .toList();
+    List<Link> select(Predicate<LinkSpec> selected) {
+        return links.stream().filter(link -> selected.test(link.spec())).toList();
+    }
+
+    /** What every link does and has done. */
+    List<Link.Report> report() {
+        return links.stream().map(Link::report).toList();
     }
 
     private void listen(LinkSpec spec) {
@@ -102,7 +78,7 @@ public final class LatencyProxy implements AutoCloseable {
             throw new IllegalStateException("link " + spec.name() + " cannot listen on port " + spec.listenPort() + ": "
                     + bound.cause().getMessage());
         }
-        links.put(spec.name(), link);
+        links.add(link);
     }
 
     private void connect(Link link, SocketChannel client) {

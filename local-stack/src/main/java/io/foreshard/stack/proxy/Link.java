@@ -30,10 +30,6 @@ final class Link {
         return state;
     }
 
-    double roundTripMillis() {
-        return roundTripMillis;
-    }
-
     int targetPort() {
         return targetPort;
     }
@@ -46,14 +42,6 @@ final class Link {
 
     long oneWayNanos() {
         return (long) (roundTripMillis * TimeUnit.MILLISECONDS.toNanos(1) / 2);
-    }
-
-    int connectionCount() {
-        return connections.size();
-    }
-
-    long bytesCarried() {
-        return bytes.sum();
     }
 
     void carried(int count) {
@@ -87,5 +75,30 @@ final class Link {
     /** Whether a client that has just connected may stay. */
     boolean admits(Channel client) {
         return state != LinkState.RESET && client.isActive();
+    }
+
+    /** @param bytes delivered in both directions since the start */
+    record Report(
+            String name,
+            String from,
+            String to,
+            int listenPort,
+            int targetPort,
+            double roundTripMillis,
+            LinkState state,
+            int connections,
+            long bytes) {}
+
+    Report report() {
+        return new Report(
+                spec.name(),
+                spec.from(),
+                spec.to(),
+                spec.listenPort(),
+                targetPort,
+                roundTripMillis,
+                state,
+                connections.size(),
+                bytes.sum());
     }
 }

@@ -3,12 +3,13 @@ package io.foreshard.stack.proxy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.foreshard.servers.PortLease;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,8 +32,7 @@ final class ProxyControl implements AutoCloseable {
 
     ProxyControl(LatencyProxy proxy, int port) throws IOException {
         this.proxy = proxy;
-        this.server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 16);
+        this.server = HttpServer.create(new InetSocketAddress(PortLease.loopback(), port), 16);
         server.createContext("/links", this::links);
         server.start();
     }
@@ -72,18 +72,20 @@ final class ProxyControl implements AutoCloseable {
         if (state == null && roundTrip == null && target == null) {
             throw new IllegalArgumentException("nothing to change: give state, roundTripMillis or targetPort");
         }
-        Predicate<LinkSpec> selected = selection(parameters);
-        int changed = 0;
+        List<Link> links = proxy.select(selection(parameters));
         if (roundTrip != null) {
-            changed = proxy.setRoundTripMillis(selected, millis(roundTrip));
+            double millis = millis(roundTrip);
+            links.forEach(link -> link.setRoundTripMillis(millis));
         }
         if (target != null) {
-            changed = proxy.setTargetPort(selected, port(target));
+            int port = port(target);
+            links.forEach(link -> link.setTargetPort(port));
         }
         if (state != null) {
-            changed = proxy.setState(selected, LinkState.parse(state));
+            LinkState parsed = LinkState.parse(state);
+            links.forEach(link -> link.setState(parsed));
         }
-        return changed;
+        return links.size();
     }
 
     private static Predicate<LinkSpec> selection(Map<String, String> parameters) {

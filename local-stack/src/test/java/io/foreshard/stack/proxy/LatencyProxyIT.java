@@ -21,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,12 +89,12 @@ class LatencyProxyIT {
     void aCutLinkHoldsBytesUntilItIsOpened() throws IOException {
         try (Socket socket = connect()) {
             exchange(socket);
-            assertEquals(1, proxy.setState(link -> link.from().equals("a"), LinkState.CUT));
+            assertEquals(1, setState(link -> link.from().equals("a"), LinkState.CUT));
             socket.getOutputStream().write(42);
             socket.setSoTimeout(400);
             assertThrows(
                     SocketTimeoutException.class, () -> socket.getInputStream().read());
-            proxy.setState(link -> true, LinkState.OPEN);
+            setState(link -> true, LinkState.OPEN);
             socket.setSoTimeout(5_000);
             assertEquals(42, socket.getInputStream().read());
         }
@@ -103,13 +104,13 @@ class LatencyProxyIT {
     void aResetLinkEndsConnectionsAndRefusesNewOnes() throws IOException {
         try (Socket socket = connect()) {
             exchange(socket);
-            proxy.setState(link -> true, LinkState.RESET);
+            setState(link -> true, LinkState.RESET);
             assertEnds(socket);
         }
         try (Socket refused = connect()) {
             assertEnds(refused);
         }
-        proxy.setState(link -> true, LinkState.OPEN);
+        setState(link -> true, LinkState.OPEN);
         try (Socket again = connect()) {
             exchange(again);
         }
@@ -156,6 +157,12 @@ class LatencyProxyIT {
             assertTrue(refused.body().contains("expected open, cut or reset"), refused.body());
             assertEquals(400, post(control, "speed=3").statusCode());
         }
+    }
+
+    private int setState(Predicate<LinkSpec> selected, LinkState state) {
+        List<Link> links = proxy.select(selected);
+        links.forEach(link -> link.setState(state));
+        return links.size();
     }
 
     private Socket connect() throws IOException {
