@@ -32,12 +32,12 @@ public final class Cores {
     }
 
     /** Puts a running process with all its threads onto one core. */
-    public static void pin(long processId, int core) throws IOException, InterruptedException {
+    public static void pin(long processId, int core) {
         run(List.of(taskset(), "-a", "-c", "-p", Integer.toString(core), Long.toString(processId)));
     }
 
     /** Lets a running process have both. */
-    public static void release(long processId) throws IOException, InterruptedException {
+    public static void release(long processId) {
         run(List.of(taskset(), "-a", "-c", "-p", SERVER + "," + CLIENT, Long.toString(processId)));
     }
 
@@ -45,7 +45,7 @@ public final class Cores {
      * Lets a running process have only what others leave: it stands for one on another machine. Where Linux groups the processes of a session
      * for its scheduler, only the group's priority counts beside other sessions.
      */
-    public static void putBehind(long processId) throws IOException, InterruptedException {
+    public static void putBehind(long processId) throws IOException {
         run(List.of("/bin/sh", "-c", "renice -n 15 -p $(ls /proc/" + processId + "/task)"));
         Path group = Path.of("/proc/" + processId + "/autogroup");
         if (Files.exists(group)) {
@@ -53,12 +53,8 @@ public final class Cores {
         }
     }
 
-    private static void run(List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        int code = process.waitFor();
+    private static void run(List<String> command) {
+        int code = Programs.run(command).exitCode();
         if (code != 0) {
             throw new IllegalStateException(String.join(" ", command) + " ended with code " + code);
         }

@@ -1,8 +1,8 @@
 package io.foreshard.stack.soak;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.foreshard.servers.Disk;
 import io.foreshard.servers.JavaProgram;
+import io.foreshard.servers.Programs;
 import io.foreshard.stack.report.Percentiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 
 /**
  * What a sidecar takes at one moment. Immutable.
@@ -26,13 +25,13 @@ record Footprint(double heapMebibytes, double residentMebibytes, double threads,
     private static final double TOLERATED_COUNT = 8;
     private static final double MEBIBYTE = 1 << 20;
 
-    static Footprint of(long process) throws IOException, InterruptedException {
+    static Footprint of(long process) throws IOException {
         String status = Files.readString(Path.of("/proc", Long.toString(process), "status"));
         return new Footprint(
                 liveBytes(process) / MEBIBYTE,
                 number(status, "VmRSS:") / 1024,
                 number(status, "Threads:"),
-                openFiles(process));
+                Disk.list(Path.of("/proc/" + process + "/fd"), "*").size());
     }
 
     static Footprint median(List<Footprint> of) {
@@ -56,13 +55,11 @@ record Footprint(double heapMebibytes, double residentMebibytes, double threads,
     }
 
     /** By the histogram that a JVM makes after a full collection, so that nothing that dies young is in it. */
-    private static double liveBytes(long process) throws IOException, InterruptedException {
+    private static double liveBytes(long process) {
         String jcmd = JavaProgram.path().resolveSibling("jcmd").toString();
-        Process asked = new ProcessBuilder(jcmd, Long.toString(process), "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String histogram = new String(asked.getInputStream().readAllBytes(), UTF_8);
-        if (asked.waitFor() != 0) {
+        Programs.Result asked = Programs.run(List.of(jcmd, Long.toString(process), "GC.class_histogram"));
+        String histogram = asked.output();
+        if (asked.exitCode() != 0) {
             throw new IllegalStateException("jcmd could not reach process " + process + ": " + histogram);
         }
         String total = histogram
@@ -81,12 +78,6 @@ record Footprint(double heapMebibytes, double residentMebibytes, double threads,
                         Double.parseDouble(line.substring(name.length()).strip().split(" ", -1)[0]))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no " + name + " in: " + lines));
-    }
-
-    private static long openFiles(long process) throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("/proc", Long.toString(process), "fd"))) {
-            return files.count();
-        }
     }
 
     @Override

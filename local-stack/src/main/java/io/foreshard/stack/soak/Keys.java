@@ -13,8 +13,12 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 
-/** The keys of the benchmark, and operations on all of them by many clients in parallel. For one thread. */
-public final class Keys {
+/**
+ * The keys of the benchmark, and operations on all of them by many clients in parallel. For one thread.
+ *
+ * @param port of a server on this machine that speaks Redis's protocol
+ */
+public record Keys(int port, int count) {
 
     /** As redis-benchmark writes it; it puts a number of twelve digits for the middle. */
     static final String PATTERN = "cust__rand_int__:x";
@@ -25,15 +29,6 @@ public final class Keys {
     private static final int CLIENTS = 32;
     private static final int PIPELINE = 64;
     private static final int TIMEOUT_MILLIS = 30_000;
-
-    private final int port;
-    private final int count;
-
-    /** @param port of a server on this machine that speaks Redis's protocol */
-    public Keys(int port, int count) {
-        this.port = port;
-        this.count = count;
-    }
 
     static byte[] name(int number) {
         return String.format(Locale.ROOT, "cust%012d:x", number).getBytes(US_ASCII);

@@ -4,38 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.servers.Programs;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Runs {@code redis-benchmark} on the core of the clients. For one thread. */
-public final class RedisBenchmark {
-
-    private final int keys;
-    private final int connections;
-
-    public RedisBenchmark(int keys, int connections) {
-        this.keys = keys;
-        this.connections = connections;
-    }
+public record RedisBenchmark(int keys, int connections) {
 
     /** GETs of keys drawn uniformly. @return requests per second */
     public double get(int port, int pipeline, int requests) throws IOException, InterruptedException {
-        List<String> command = List.of(
-                Programs.require("redis-benchmark", "redis-tools").toString(),
-                "-h",
-                "127.0.0.1",
-                "-p",
-                Integer.toString(port),
-                "-c",
-                Integer.toString(connections),
-                "-P",
-                Integer.toString(pipeline),
-                "-n",
-                Integer.toString(requests),
-                "-r",
-                Integer.toString(keys),
-                "--csv",
-                "get",
-                Keys.PATTERN);
+        String program = Programs.require("redis-benchmark", "redis-tools").toString();
+        List<String> command = new ArrayList<>(List.of(program, "-h", "127.0.0.1", "--csv"));
+        Map.of("-p", port, "-c", connections, "-P", pipeline, "-n", requests, "-r", keys)
+                .forEach((flag, value) -> command.addAll(List.of(flag, value.toString())));
+        command.addAll(List.of("get", Keys.PATTERN));
         // A sidecar has no CONFIG to be asked for; that goes to standard error.
         Process process = new ProcessBuilder(Cores.on(Cores.CLIENT, command))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
