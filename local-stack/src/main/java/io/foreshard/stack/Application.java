@@ -1,6 +1,7 @@
 package io.foreshard.stack;
 
 import io.foreshard.core.Region;
+import io.foreshard.servers.HealthChecks;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -20,16 +21,10 @@ public record Application(
     Component on(int port, Path runFolder) {
         Map<String, String> variables = new HashMap<>(environment);
         variables.put("SERVER_PORT", Integer.toString(port));
-        return new JvmComponent(
-                new JvmSpec(
-                        name + " " + region,
-                        "application",
-                        region.name(),
-                        runFolder,
-                        new JvmSpec.Program(
-                                mainClass, List.of(), variables, new JvmSpec.Jvm(HEAP, classPath, List.of())),
-                        new JvmSpec.Address(port, Map.of("http", port), "http://127.0.0.1:" + port),
-                        true),
-                Readiness.answers(port));
+        JvmProgram program = new JvmProgram(mainClass, List.of(), List.of("-Xmx" + HEAP), classPath, variables);
+        // Any answer will do, if only that there is no such page.
+        return new JvmServer(name + " " + region, runFolder, program, () -> HealthChecks.status(port, "/") > 0, port)
+                .asComponent("application", region.name(), Map.of("http", port))
+                .withAutoRestart();
     }
 }

@@ -1,8 +1,10 @@
 package io.foreshard.stack;
 
 import io.foreshard.configuration.PartitionConfiguration.Kind;
+import io.foreshard.servers.Disk;
 import io.foreshard.servers.EtcdMember;
 import io.foreshard.servers.EtcdServer;
+import io.foreshard.servers.HealthCheck;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaSecurity;
 import io.foreshard.servers.KafkaServer;
@@ -10,9 +12,8 @@ import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
+import io.foreshard.servers.Server;
 import io.foreshard.stack.proxy.LatencyProxyProcess;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,8 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Makes the components of a plan. Stateless. */
-final class Components {
+/**
+ * Makes the components of a plan.
+ *
+ * @param installed what services run, asked at each start
+ */
+record Components(StackPlan plan, Supplier<Release> installed) {
 
     static final String EXECUTOR = "io.foreshard.executor.MigrationExecutor";
     static final String SIDECAR = "io.foreshard.sidecar.CacheSidecar";
@@ -36,24 +41,11 @@ final class Components {
 
     private static final long CACHE_BYTES = 64L << 20;
 
-    private final StackPlan plan;
-    private final Path runFolder;
-    private final Path configuration;
-    private final Supplier<Release> installed;
-
-    /** @param installed what services run, asked at each start */
-    Components(StackPlan plan, Path runFolder, Path configuration, Supplier<Release> installed) {
-        this.plan = plan;
-        this.runFolder = runFolder;
-        this.configuration = configuration;
-        this.installed = installed;
-    }
-
     /** What everything else needs: Kafka first, since it takes longest. */
     List<Component> servers() {
         List<Component> components = new ArrayList<>(List.of(kafka()));
-        plan.etcd().forEach(member -> components.add(etcd(member)));
-        for (RegionPlan region : plan.regions()) {
+        plan.etcd.forEach(member -> components.add(etcd(member)));
+        for (RegionPlan region : plan.regions) {
             components.add(region.storeKind() == Kind.POSTGRES ? postgres(region) : redisStore(region));
             components.add(cache(region));
         }
@@ -61,34 +53,33 @@ final class Components {
         return components;
     }
 
-    /** Executors and sidecars. */
+    /** Flink, executors and sidecars. */
     List<Component> services() {
-        List<Component> components = new ArrayList<>();
-        for (int i = 0; i < plan.executorPorts().size(); i++) {
-            components.add(executor(i + 1, plan.executorPorts().get(i)));
+        List<Component> components = new ArrayList<>(flink());
+        for (int i = 0; i < plan.executorPorts.size(); i++) {
+            components.add(executor(i + 1, plan.executorPorts.get(i)));
         }
-        if (plan.options().sidecars()) {
-            plan.regions().forEach(region -> components.add(sidecar(region)));
+        if (plan.options.sidecars) {
+            plan.regions.forEach(region -> components.add(sidecar(region)));
         }
         return components;
     }
 
     private Component kafka() {
-        KafkaOptions options = KafkaOptions.single().withPort(plan.kafkaPort());
-        for (var view : plan.kafkaViews().entrySet()) {
+        KafkaOptions options = KafkaOptions.single().withPort(plan.kafkaPort);
+        for (var view : plan.kafkaViews.entrySet()) {
             options = options.withView(view.getKey().name(), view.getValue());
         }
-        KafkaOptions complete = plan.options().kafkaLogin()
-                ? options.withLogin().with("allow.everyone.if.no.acl.found", "false")
-                : options;
-        return new ServerComponent(facts(KAFKA, KAFKA), () -> startKafka(complete));
+        KafkaOptions complete =
+                plan.options.kafkaLogin ? options.withLogin().with("allow.everyone.if.no.acl.found", "false") : options;
+        return new Component(KAFKA, KAFKA, controlPlane(), () -> startKafka(complete));
     }
 
     private KafkaServer startKafka(KafkaOptions options) {
-        KafkaServer kafka = KafkaServer.start(RunFolder.createPrivate(runFolder.resolve(KAFKA)), options);
+        KafkaServer kafka = KafkaServer.start(folder(KAFKA), options);
         if (options.login()) {
-            kafka.putUser(KAFKA_OPERATOR, plan.kafkaPassword());
-            kafka.putUser(KAFKA_SERVICES, plan.kafkaPassword());
+            kafka.putUser(KAFKA_OPERATOR, plan.kafkaPassword);
+            kafka.putUser(KAFKA_SERVICES, plan.kafkaPassword);
             kafka.allow(KafkaRights.ofOperator(KAFKA_OPERATOR));
             kafka.allow(KafkaRights.ofOperator(KafkaSecurity.CERTIFIED));
             kafka.allow(KafkaRights.ofServices(KAFKA_SERVICES));
@@ -96,28 +87,10 @@ final class Components {
         return kafka;
     }
 
-    /** What services have in their environment. */
-    private Map<String, String> environment(Map<String, String> own) {
-        Map<String, String> variables = new HashMap<>(own);
-        if (plan.options().kafkaLogin()) {
-            variables.put("FORESHARD_KAFKA_USERNAME", KAFKA_SERVICES);
-        }
-        return variables;
-    }
-
     private Component etcd(EtcdMember member) {
-        return new ServerComponent(
-                facts(member.name(), "etcd"),
-                () -> EtcdServer.startMember(
-                        RunFolder.createPrivate(runFolder.resolve(member.name())),
-                        member,
-                        plan.etcd(),
-                        plan.options().etcdFlags()));
-    }
-
-    private ServerComponent.Facts facts(String name, String kind) {
-        return ServerComponent.Facts.of(
-                name, kind, plan.options().controlPlane().name());
+        Supplier<Server> starter =
+                () -> EtcdServer.startMember(folder(member.name()), member, plan.etcd, plan.options.etcdFlags);
+        return new Component(member.name(), "etcd", controlPlane(), starter);
     }
 
     private Component postgres(RegionPlan region) {
@@ -126,113 +99,102 @@ final class Components {
                 .withPassword(region.password())
                 .with("max_wal_size", "256MB");
         String uri = "postgresql://" + options.user() + "@127.0.0.1:" + region.storePort() + "/" + options.database();
-        ServerComponent.Facts facts = ServerComponent.Facts.of(
-                        "store " + region.partition(),
-                        "postgres",
-                        region.region().name())
-                .withUri(uri)
-                .withLogin(options.user(), options.password(), options.database());
-        if (region.replicaPorts().isEmpty()) {
-            return new ServerComponent(facts, () -> PostgresServer.start(folder("store", region), options));
-        }
-        ProxyClient proxy = new ProxyClient(plan.proxyControlPort());
+        Component store = region.replicaPorts().isEmpty()
+                ? store(region, "postgres", () -> PostgresServer.start(folder(region.region() + "/store"), options))
+                : replicated(region, options.replicated());
+        return store.withUri(uri).withLogin(options.user(), options.password(), options.database());
+    }
+
+    private Component replicated(RegionPlan region, PostgresOptions options) {
+        PostgresOptions first = options.withPort(region.replicaPorts().get(0));
+        PostgresOptions second = options.withPort(region.replicaPorts().get(1));
         return new ReplicatedStore(
-                facts,
-                List.of(folder("store", region), folder("standby", region)),
-                options,
-                region.replicaPorts(),
-                port -> proxy.setTargetPort(region.partition().name(), port));
+                region,
+                () -> PostgresServer.start(folder(region.region() + "/store"), first),
+                primary -> PostgresServer.startStandby(folder(region.region() + "/standby"), second, primary));
     }
 
     private Component redisStore(RegionPlan region) {
         RedisOptions options = RedisOptions.store().withPort(region.storePort()).withPassword(region.password());
-        ServerComponent.Facts facts = ServerComponent.Facts.of(
-                        "store " + region.partition(),
-                        "redis-store",
-                        region.region().name())
+        return store(region, "redis-store", () -> RedisServer.start(folder(region.region() + "/store"), options))
                 .withUri("redis://127.0.0.1:" + region.storePort())
                 .withLogin("", region.password(), "0");
-        return new ServerComponent(facts, () -> RedisServer.start(folder("store", region), options));
+    }
+
+    private static Component store(RegionPlan region, String kind, Supplier<Server> starter) {
+        return new Component(
+                "store " + region.partition(), kind, region.region().name(), starter);
     }
 
     private Component cache(RegionPlan region) {
+        String name = region.region().name();
         RedisOptions options = RedisOptions.cache(CACHE_BYTES).withPort(region.cachePort());
-        ServerComponent.Facts facts = ServerComponent.Facts.of(
-                        "cache " + region.region(),
-                        "redis-cache",
-                        region.region().name())
+        Supplier<Server> starter = () -> RedisServer.start(folder(name + "/cache"), options);
+        return new Component("cache " + name, "redis-cache", name, starter)
                 .withUri("redis://127.0.0.1:" + region.cachePort());
-        return new ServerComponent(facts, () -> RedisServer.start(folder("cache", region), options));
-    }
-
-    private Path folder(String purpose, RegionPlan region) {
-        return RunFolder.createPrivate(runFolder.resolve(region.region().name()).resolve(purpose));
     }
 
     private Component proxy() {
-        Path links = runFolder.resolve("links.json");
-        try {
-            Files.writeString(links, StackStateFile.toJson(plan.links()));
-        } catch (IOException e) {
-            throw new StackException("cannot write " + links + ": " + e.getMessage(), e);
-        }
-        int port = plan.proxyControlPort();
-        return new JvmComponent(
-                new JvmSpec(
-                        "proxy",
-                        "proxy",
-                        "",
-                        runFolder,
-                        new JvmSpec.Program(
-                                LatencyProxyProcess.class.getName(),
-                                List.of("--links", links.toString(), "--control-port", Integer.toString(port)),
-                                Map.of(),
-                                JvmSpec.Jvm.ofHeap("192m")),
-                        new JvmSpec.Address(port, Map.of("control", port), "http://127.0.0.1:" + port + "/links"),
-                        false),
-                Readiness.http(port, "/links"));
+        Path links = Disk.write(plan.runFolder.resolve("links.json"), List.of(StackStateFile.toJson(plan.links)));
+        int port = plan.proxyControlPort;
+        JvmProgram program =
+                JvmProgram.of(LatencyProxyProcess.class, "192m", "--links=" + links, "--control-port=" + port);
+        return new JvmServer("proxy", plan.runFolder, program, Readiness.http(port, "/links"), port)
+                .asComponent("proxy", "", Map.of("control", port))
+                .withUri("http://127.0.0.1:" + port + "/links");
+    }
+
+    private List<Component> flink() {
+        return switch (plan.options.flink) {
+            case EMBEDDED -> List.of(embeddedFlink(folder("flink")));
+            case CLUSTER -> StandaloneFlink.components(plan);
+            case NONE -> List.of();
+        };
+    }
+
+    private Component embeddedFlink(Path state) {
+        int port = plan.flinkPort;
+        JvmProgram program = JvmProgram.of(
+                EmbeddedFlink.class, "1g", "--config=" + plan.configurationFile, "--port=" + port, "--state=" + state);
+        HealthCheck jobsRun = () -> new FlinkRest(port).run(FlinkJobs.JOBS.size());
+        return new JvmServer("flink", plan.runFolder, program, jobsRun, port)
+                .asComponent("flink", controlPlane(), Map.of("web", port));
     }
 
     private Component executor(int number, int port) {
         String name = "executor-" + number;
-        String region = plan.options().controlPlane().name();
-        return new JvmComponent(
-                new JvmSpec(
-                        name,
-                        "executor",
-                        region,
-                        runFolder,
-                        new JvmSpec.Program(
-                                EXECUTOR,
-                                List.of("--config", configuration.toString(), "--id", name, "--region", region),
-                                environment(Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port))),
-                                service()),
-                        new JvmSpec.Address(port, Map.of("http", port), "http://127.0.0.1:" + port),
-                        false),
-                Readiness.http(port, "/health"));
-    }
-
-    private JvmSpec.Jvm service() {
-        return new JvmSpec.Jvm("256m", () -> installed.get().classPath(), List.of());
+        Map<String, String> environment = Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port));
+        JvmProgram program = service(EXECUTOR, environment, "--id", name, "--region", controlPlane());
+        return new JvmServer(name, plan.runFolder, program, Readiness.http(port, "/health"), port)
+                .asComponent("executor", controlPlane(), Map.of("http", port));
     }
 
     private Component sidecar(RegionPlan region) {
         String name = region.region().name();
         int port = region.sidecarPort();
-        return new JvmComponent(
-                new JvmSpec(
-                        "sidecar " + name,
-                        "sidecar",
-                        name,
-                        runFolder,
-                        new JvmSpec.Program(
-                                plan.options().sidecarProgram(),
-                                List.of("--config", configuration.toString(), "--region", name),
-                                environment(Map.of()),
-                                service()),
-                        new JvmSpec.Address(
-                                port, Map.of("metrics", region.sidecarMetricsPort()), "redis://127.0.0.1:" + port),
-                        false),
-                Readiness.ping(port));
+        int metrics = region.sidecarMetricsPort();
+        JvmProgram program = service(plan.options.sidecarProgram, Map.of(), "--region", name);
+        return new JvmServer("sidecar " + name, plan.runFolder, program, Readiness.ping(port), port, metrics)
+                .asComponent("sidecar", name, Map.of("metrics", metrics))
+                .withUri("redis://127.0.0.1:" + port);
+    }
+
+    private JvmProgram service(String mainClass, Map<String, String> ownVariables, String... ownArguments) {
+        List<String> arguments = new ArrayList<>(List.of("--config", plan.configurationFile.toString()));
+        arguments.addAll(List.of(ownArguments));
+        Map<String, String> variables = new HashMap<>(ownVariables);
+        if (plan.options.kafkaLogin) {
+            variables.put("FORESHARD_KAFKA_USERNAME", KAFKA_SERVICES);
+        }
+        return new JvmProgram(
+                mainClass, arguments, List.of("-Xmx256m"), () -> installed.get().classPath(), variables);
+    }
+
+    private String controlPlane() {
+        return plan.options.controlPlane().name();
+    }
+
+    private Path folder(String name) {
+        return RunFolder.createPrivate(plan.runFolder.resolve(name));
     }
 }

@@ -17,7 +17,6 @@ final class Detached {
 
     private static final int MAX_POLLS = 6_000;
     private static final int POLL_MILLIS = 100;
-    private static final int STOP_SECONDS = 90;
 
     private Detached() {}
 
@@ -36,7 +35,12 @@ final class Detached {
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(log.toFile())
                     .start();
-            return stoppingItIfInterrupted(supervisor, () -> follow(supervisor, log, runFolder));
+            // A Ctrl-C at this terminal does not reach the supervisor in its session: while it starts it is handed on.
+            Thread forward = new Thread(() -> StackCleanup.stopSupervisor(supervisor.toHandle()), "stop-supervisor");
+            Runtime.getRuntime().addShutdownHook(forward);
+            int code = follow(supervisor, log, runFolder);
+            Runtime.getRuntime().removeShutdownHook(forward);
+            return code;
         } catch (IOException e) {
             throw new StackException("cannot start the supervisor: " + e.getMessage(), e);
         }
@@ -52,33 +56,6 @@ final class Detached {
                 .map(argument -> argument.equals("--detach") ? UpCommand.DETACHED : argument)
                 .forEach(command::add);
         return command;
-    }
-
-    /** A Ctrl-C at this terminal does not reach the supervisor in its session: while it starts it is handed on. */
-    private static int stoppingItIfInterrupted(Process supervisor, Following following)
-            throws IOException, InterruptedException {
-        Thread forward = new Thread(() -> stop(supervisor), "stop-supervisor");
-        Runtime.getRuntime().addShutdownHook(forward);
-        int code = following.exitCode();
-        Runtime.getRuntime().removeShutdownHook(forward);
-        return code;
-    }
-
-    private static void stop(Process supervisor) {
-        supervisor.destroy();
-        try {
-            if (!supervisor.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                supervisor.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            supervisor.destroyForcibly();
-        }
-    }
-
-    /** Until the stack runs or the supervisor has ended. */
-    @FunctionalInterface
-    private interface Following {
-        int exitCode() throws IOException, InterruptedException;
     }
 
     private static int follow(Process supervisor, Path log, Path runFolder) throws IOException, InterruptedException {

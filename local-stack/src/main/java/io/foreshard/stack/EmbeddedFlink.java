@@ -1,12 +1,8 @@
 package io.foreshard.stack;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.DeploymentOptions;
 import org.apache.flink.configuration.JobManagerOptions;
@@ -75,44 +71,23 @@ public final class EmbeddedFlink implements Callable<Integer> {
      * @param port of the web page, 0 for any
      */
     public static Configuration settings(Path state, int port) {
-        Configuration flink = new Configuration();
-        flink.setString("jobmanager.bind-host", LOOPBACK); // also of the BLOB server
-        flink.setString("taskmanager.bind-host", LOOPBACK);
-        flink.setString("rest.address", LOOPBACK);
-        flink.setString("rest.bind-address", LOOPBACK);
-        flink.setString("rest.port", Integer.toString(port));
-        flink.setString("rest.bind-port", Integer.toString(port));
-        flink.setString("io.tmp.dirs", state.resolve("tmp").toString());
-        flink.setString("execution.checkpointing.storage", "filesystem");
-        flink.setString(
-                "execution.checkpointing.dir",
-                state.resolve("checkpoints").toUri().toString());
-        flink.setString("taskmanager.memory.network.max", "64mb");
-        return flink;
+        return Configuration.fromMap(FlinkSettings.common(state, port));
     }
 
     /** In a thread of its own: a job that finds itself at the bottom of the main thread ends the process. */
-    private void submitAll() throws Exception {
-        ExecutorService submitter = Executors.newSingleThreadExecutor();
-        try {
-            for (String job : FlinkComponents.JOBS) {
-                submitter
-                        .submit(() -> {
-                            submit(job);
-                            return job;
-                        })
-                        .get();
+    private void submitAll() throws InterruptedException {
+        try (Tasks submitter = new Tasks("submitter", 1)) {
+            for (String job : FlinkJobs.JOBS) {
+                submitter.run(() -> submit(job));
             }
-        } finally {
-            submitter.shutdown();
         }
     }
 
-    private void submit(String job) throws ReflectiveOperationException {
-        Method main = Class.forName(job).getMethod("main", String[].class);
+    private void submit(String job) {
+        String[] arguments = {"--config", configuration.toString()};
         try {
-            main.invoke(null, (Object) new String[] {"--config", configuration.toString()});
-        } catch (InvocationTargetException e) {
+            Class.forName(job).getMethod("main", String[].class).invoke(null, (Object) arguments);
+        } catch (ReflectiveOperationException e) {
             throw new StackException("the job " + job + " was not accepted: " + e.getCause(), e);
         }
     }

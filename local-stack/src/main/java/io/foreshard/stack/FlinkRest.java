@@ -2,6 +2,7 @@ package io.foreshard.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.servers.HealthChecks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,16 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The REST interface of a Flink cluster. Thread-safe. */
-final class FlinkRest {
+record FlinkRest(int port) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern OWN_ID = Pattern.compile("tm_id=\"([^\"]+)\"");
-
-    private final int port;
-
-    FlinkRest(int port) {
-        this.port = port;
-    }
 
     /**
      * One job.
@@ -31,7 +26,7 @@ final class FlinkRest {
     List<Job> jobs() throws IOException {
         List<Job> jobs = new ArrayList<>();
         for (JsonNode job :
-                JSON.readTree(Readiness.read(port, "/jobs/overview")).path("jobs")) {
+                JSON.readTree(HealthChecks.page(port, "/jobs/overview")).path("jobs")) {
             JsonNode tasks = job.path("tasks");
             jobs.add(new Job(
                     job.path("jid").asText(),
@@ -54,7 +49,7 @@ final class FlinkRest {
      * stays in the cluster's list for a while.
      */
     boolean hasTaskManager(int metricsPort) throws IOException {
-        Matcher own = OWN_ID.matcher(Readiness.read(metricsPort, "/metrics"));
-        return own.find() && Readiness.read(port, "/taskmanagers").contains('"' + own.group(1) + '"');
+        Matcher own = OWN_ID.matcher(HealthChecks.page(metricsPort, "/metrics"));
+        return own.find() && HealthChecks.page(port, "/taskmanagers").contains('"' + own.group(1) + '"');
     }
 }

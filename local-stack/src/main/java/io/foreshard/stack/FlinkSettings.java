@@ -1,59 +1,62 @@
 package io.foreshard.stack;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import io.foreshard.servers.Disk;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.flink.configuration.Configuration;
 
-/** The {@code config.yaml} of the standalone cluster, in a folder of its own as Flink wants it. */
+/** The configuration of Flink. Stateless. */
 final class FlinkSettings {
 
     private static final String LOOPBACK = "127.0.0.1";
 
-    private final StackPlan plan;
-    private final Path state;
+    private FlinkSettings() {}
 
-    /** @param state gets configuration, checkpoints and temporary files */
-    FlinkSettings(StackPlan plan, Path state) {
-        this.plan = plan;
-        this.state = state;
+    /** What the processes of the standalone cluster take as {@code --configDir}. */
+    static Path folder(StackPlan plan) {
+        return plan.runFolder.resolve("flink/conf");
     }
 
-    /** What Flink's processes take as {@code --configDir}. */
-    Path folder() {
-        return state.resolve("conf");
+    /** Writes the {@code config.yaml} of the standalone cluster. */
+    static Configuration write(StackPlan plan) {
+        Path state = RunFolder.createPrivate(plan.runFolder.resolve("flink"));
+        RunFolder.createPrivate(state.resolve("tmp"));
+        Map<String, String> settings = standalone(plan, state);
+        List<String> lines = new ArrayList<>();
+        settings.forEach((key, value) -> lines.add(key + ": \"" + value + "\""));
+        Disk.write(RunFolder.createPrivate(folder(plan)).resolve("config.yaml"), lines);
+        return Configuration.fromMap(settings);
     }
 
-    void write() {
-        List<String> lines = all().entrySet().stream()
-                .map(entry -> entry.getKey() + ": \"" + entry.getValue() + "\"")
-                .toList();
-        try {
-            Files.createDirectories(folder());
-            Files.createDirectories(state.resolve("tmp"));
-            Files.write(folder().resolve("config.yaml"), lines);
-        } catch (IOException e) {
-            throw new StackException(
-                    "cannot write the configuration of Flink to " + folder() + ": " + e.getMessage(), e);
-        }
-    }
-
-    Configuration toConfiguration() {
-        return Configuration.fromMap(all());
-    }
-
-    private Map<String, String> all() {
-        Map<String, String> settings = new LinkedHashMap<>(addresses());
-        settings.putAll(MEMORY);
-        settings.putAll(RECOVERY);
-        settings.putAll(PATIENCE);
+    /** Of every cluster; as {@link EmbeddedFlink#settings}. */
+    static Map<String, String> common(Path state, int port) {
+        Map<String, String> settings = new TreeMap<>();
+        settings.put("jobmanager.bind-host", LOOPBACK); // also of the BLOB server
+        settings.put("taskmanager.bind-host", LOOPBACK);
+        settings.put("rest.address", LOOPBACK);
+        settings.put("rest.bind-address", LOOPBACK);
+        settings.put("rest.port", Integer.toString(port));
+        settings.put("rest.bind-port", Integer.toString(port));
         settings.put("io.tmp.dirs", state.resolve("tmp").toString());
+        settings.put("execution.checkpointing.storage", "filesystem");
         settings.put(
                 "execution.checkpointing.dir",
                 state.resolve("checkpoints").toUri().toString());
+        settings.put("taskmanager.memory.network.max", "64mb");
+        return settings;
+    }
+
+    private static Map<String, String> standalone(StackPlan plan, Path state) {
+        Map<String, String> settings = common(state, plan.flinkPort);
+        settings.put("jobmanager.rpc.address", LOOPBACK);
+        settings.put("jobmanager.rpc.port", Integer.toString(plan.flinkRpcPort));
+        settings.put("taskmanager.host", LOOPBACK);
+        settings.putAll(MEMORY);
+        settings.putAll(RECOVERY);
+        settings.putAll(PATIENCE);
         settings.put(
                 "execution.checkpointing.savepoint-dir",
                 state.resolve("savepoints").toUri().toString());
@@ -63,20 +66,6 @@ final class FlinkSettings {
                 "org.apache.flink.metrics.prometheus.PrometheusReporterFactory");
         // Else a TaskManager's id would be written differently from how the JobManager writes it.
         settings.put("metrics.reporter.prometheus.filterLabelValueCharacters", "false");
-        return settings;
-    }
-
-    private Map<String, String> addresses() {
-        Map<String, String> settings = new LinkedHashMap<>();
-        settings.put("rest.address", LOOPBACK);
-        settings.put("rest.bind-address", LOOPBACK);
-        settings.put("rest.port", Integer.toString(plan.flinkPort()));
-        settings.put("rest.bind-port", Integer.toString(plan.flinkPort()));
-        settings.put("jobmanager.rpc.address", LOOPBACK);
-        settings.put("jobmanager.rpc.port", Integer.toString(plan.flinkRpcPort()));
-        settings.put("jobmanager.bind-host", LOOPBACK);
-        settings.put("taskmanager.host", LOOPBACK);
-        settings.put("taskmanager.bind-host", LOOPBACK);
         return settings;
     }
 
@@ -90,13 +79,11 @@ final class FlinkSettings {
             "taskmanager.memory.jvm-metaspace.size", "192m",
             "taskmanager.memory.jvm-overhead.max", "192m",
             "taskmanager.memory.managed.size", "128m",
-            "taskmanager.memory.network.max", "64m",
             "taskmanager.numberOfTaskSlots", "4");
 
     /** A lost TaskManager is noticed after two missed heartbeats; jobs restart without a limit. */
     private static final Map<String, String> RECOVERY = Map.of(
             "heartbeat.interval", "2 s",
-            "execution.checkpointing.storage", "filesystem",
             "execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION",
             "restart-strategy.type", "exponential-delay",
             "restart-strategy.exponential-delay.initial-backoff", "500 ms",

@@ -2,13 +2,11 @@ package io.foreshard.stack;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.servers.JavaProgram;
-import java.io.IOException;
+import io.foreshard.servers.Programs;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** What {@code foreshard init} does for a deployment, done for a stack: topics, default rule, stores. */
@@ -27,42 +25,30 @@ public final class Initialization {
     static void run(Release release, Path configuration) {
         String failures = "";
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            Optional<String> failed =
+            Programs.Result result =
                     release.equals(Release.CURRENT) ? here(configuration) : apart(release, configuration);
-            if (failed.isEmpty()) {
+            if (result.exitCode() == 0) {
                 return;
             }
-            failures =
-                    failed.get().lines().filter(line -> !line.startsWith("ok ")).collect(Collectors.joining("\n"));
+            failures = result.output()
+                    .lines()
+                    .filter(line -> !line.startsWith("ok "))
+                    .collect(Collectors.joining("\n"));
         }
         throw new StackException("the stack could not be initialized:\n" + failures);
     }
 
-    /** What it printed if it failed. */
-    private static Optional<String> here(Path configuration) {
+    private static Programs.Result here(Path configuration) {
         StringWriter out = new StringWriter();
         int code = Foreshard.run(new PrintWriter(out), "init", "--config", configuration.toString());
-        return code == 0 ? Optional.empty() : Optional.of(out.toString());
+        return new Programs.Result(code, out.toString());
     }
 
     /** The same, in a process of another release. */
-    private static Optional<String> apart(Release release, Path configuration) {
-        List<String> command = List.of(
-                JavaProgram.path().toString(),
-                "-Xmx256m",
-                "-cp",
-                release.classPath(),
-                release.command(),
-                "init",
-                "--config",
-                configuration.toString());
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return process.onExit().join().exitValue() == 0 ? Optional.empty() : Optional.of(out);
-        } catch (IOException e) {
-            throw new StackException("cannot start " + release.command() + ": " + e.getMessage(), e);
-        }
+    private static Programs.Result apart(Release release, Path configuration) {
+        String java = JavaProgram.path().toString();
+        String file = configuration.toString();
+        return Programs.run(
+                List.of(java, "-Xmx256m", "-cp", release.classPath(), release.command(), "init", "--config", file));
     }
 }

@@ -2,23 +2,18 @@ package io.foreshard.stack;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
+import io.foreshard.servers.Disk;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.LogTail;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A stack that runs: the supervisor's view. Closing it stops everything; so does the end of this JVM, however it ends.
@@ -26,13 +21,10 @@ import java.util.stream.Collectors;
  */
 public final class LocalStack implements AutoCloseable {
 
-    private static final int TAIL_LINES = 20;
-
     /** Other faults may hold up what a service needs to become ready. */
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     private final StackPlan plan;
-    private final Path runFolder;
     private final StackStateFile stateFile;
     private final Progress progress;
     private final Map<String, Component> components = new LinkedHashMap<>();
@@ -40,23 +32,22 @@ public final class LocalStack implements AutoCloseable {
     private final Supervision supervision;
     private final StackControl control;
     private volatile Release installed;
-    private final FlinkComponents flink;
+    private final FlinkJobs flink;
     private final Thread hook = new Thread(this::close, "stop-stack");
-    private ForeshardConfiguration configuration;
+    private final ForeshardConfiguration configuration;
     private StackState state;
 
-    private LocalStack(StackPlan plan, Path runFolder, Progress progress) {
+    private LocalStack(StackPlan plan, Progress progress) {
         this.plan = plan;
-        this.runFolder = runFolder;
         this.progress = progress;
-        this.stateFile = new StackStateFile(runFolder);
-        this.configuration = StackConfiguration.write(plan, configurationFile());
+        this.stateFile = new StackStateFile(plan.runFolder);
+        this.configuration = StackConfiguration.write(plan);
         this.state = initialState();
-        this.installed = plan.options().release();
-        this.flink = new FlinkComponents(plan, runFolder, configurationFile());
+        this.installed = plan.options.release;
+        this.flink = new FlinkJobs(plan);
         this.stages = new Stages(progress, this::onStarted);
         this.supervision = new Supervision(progress, this::onStarted);
-        this.control = new StackControl(plan.control(), this::restart);
+        this.control = new StackControl(plan.control, this::restart);
     }
 
     /**
@@ -66,13 +57,13 @@ public final class LocalStack implements AutoCloseable {
      * @throws RuntimeException whose message names the component and quotes its log
      */
     public static LocalStack start(StackOptions options, Progress progress) throws InterruptedException {
-        Path runFolder = RunFolder.reachable(options.runFolder());
-        Map<String, String> passwords = options.keepData() ? earlierPasswords(runFolder) : Map.of();
-        RunFolder.prepare(runFolder, options.keepData());
+        Path runFolder = RunFolder.reachable(options.runFolder);
+        Map<String, String> passwords = options.keepData ? earlierPasswords(runFolder) : Map.of();
+        RunFolder.prepare(runFolder, options.keepData);
         StackPlan plan = new StackPlan(options, passwords);
         LocalStack stack;
         try {
-            stack = new LocalStack(plan, runFolder, progress);
+            stack = new LocalStack(plan, progress);
         } catch (RuntimeException e) {
             plan.close();
             throw e;
@@ -83,7 +74,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** Its {@code foreshard.yaml}. */
     public Path configurationFile() {
-        return runFolder.resolve("foreshard.yaml");
+        return plan.configurationFile;
     }
 
     public ForeshardConfiguration configuration() {
@@ -91,7 +82,7 @@ public final class LocalStack implements AutoCloseable {
     }
 
     public Path runFolder() {
-        return runFolder;
+        return plan.runFolder;
     }
 
     /** What {@code status --json} shows. */
@@ -110,14 +101,12 @@ public final class LocalStack implements AutoCloseable {
 
     /** Starts users' programs; they end with the stack. @return the port of each */
     public List<Integer> start(List<Application> applications) throws InterruptedException {
-        List<Integer> ports = applications.stream().map(one -> plan.port()).toList();
-        List<Component> made = new ArrayList<>();
-        for (int i = 0; i < applications.size(); i++) {
-            made.add(applications.get(i).on(ports.get(i), runFolder));
-        }
+        List<Component> made = applications.stream()
+                .map(one -> one.on(plan.port(), plan.runFolder))
+                .toList();
         stages.expect(state().components().size() + made.size());
         stages.start(made);
-        return ports;
+        return made.stream().map(one -> one.server().port()).toList();
     }
 
     /** The port of the sidecar in a region; any Redis client may connect there. */
@@ -130,7 +119,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** To cut links between regions and to slow them down. */
     public ProxyClient proxy() {
-        return new ProxyClient(plan.proxyControlPort());
+        return new ProxyClient(plan.proxyControlPort);
     }
 
     /** Restarts a component and records its new process. */
@@ -140,10 +129,16 @@ public final class LocalStack implements AutoCloseable {
 
     /** Names of the executors, then of the sidecars: the order of a rolling restart. */
     public List<String> services() {
+        return Stream.concat(names("executor").stream(), names("sidecar").stream())
+                .toList();
+    }
+
+    /** Names of the components of these {@linkplain ComponentRecord#kind() kinds}, sorted. */
+    public List<String> names(String... kinds) {
         return state().components().stream()
-                .filter(component -> Set.of("executor", "sidecar").contains(component.kind()))
-                .sorted(Comparator.comparing(ComponentRecord::kind).thenComparing(ComponentRecord::name))
+                .filter(component -> List.of(kinds).contains(component.kind()))
                 .map(ComponentRecord::name)
+                .sorted()
                 .toList();
     }
 
@@ -151,7 +146,9 @@ public final class LocalStack implements AutoCloseable {
     public void restartUntilReady(String name) throws InterruptedException {
         restart(name);
         int port = component(name).describe().ports().values().iterator().next();
-        Readiness.http(port, "/ready").await(name, READY_TIMEOUT);
+        Readiness.http(port, "/ready").poll(READY_TIMEOUT).ifPresent(failure -> {
+            throw new StackException(name + " was not ready within " + READY_TIMEOUT.toSeconds() + " s");
+        });
     }
 
     /** Executors and sidecars that start, jobs that start and {@link #initialize} are of this release. */
@@ -165,13 +162,15 @@ public final class LocalStack implements AutoCloseable {
     }
 
     /** As {@code flink stop} for both jobs; their savepoints by main class. */
-    public Map<String, String> stopJobs() throws InterruptedException {
-        return flink.stopJobs();
+    public Map<String, String> stopJobs() {
+        return flink.stop();
     }
 
     /** @param savepoints to start from, by main class */
     public void startJobs(Map<String, String> savepoints) throws InterruptedException {
-        flink.submitJobs(installed, savepoints, progress);
+        if (plan.options.flink == FlinkMode.CLUSTER) {
+            flink.submit(installed.jobsJar(), savepoints, progress);
+        }
     }
 
     /**
@@ -180,13 +179,11 @@ public final class LocalStack implements AutoCloseable {
      * @throws StackException if nobody has to
      */
     public void letServicesLogIn(boolean allowed) {
-        if (!plan.options().kafkaLogin()
-                || !(component("kafka") instanceof ServerComponent component)
-                || !(component.server() instanceof KafkaServer kafka)) {
+        if (!plan.options.kafkaLogin || !(component("kafka").server() instanceof KafkaServer kafka)) {
             throw new StackException("Kafka knows no users in this stack");
         }
         if (allowed) {
-            kafka.putUser(Components.KAFKA_SERVICES, plan.kafkaPassword());
+            kafka.putUser(Components.KAFKA_SERVICES, plan.kafkaPassword);
         } else {
             kafka.removeUser(Components.KAFKA_SERVICES);
         }
@@ -201,7 +198,7 @@ public final class LocalStack implements AutoCloseable {
         if (!(component(name) instanceof ReplicatedStore store)) {
             throw new StackException(name + " has no standby");
         }
-        supervision.replace(store, store::failOver);
+        supervision.replace(store, () -> store.failOver(proxy()));
     }
 
     @Override
@@ -219,16 +216,15 @@ public final class LocalStack implements AutoCloseable {
     private void startAll() throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(hook);
         record(state);
-        copyLogConfiguration();
-        Components made = new Components(plan, runFolder, configurationFile(), () -> installed);
+        Disk.copyResource(LocalStack.class, "stack-log4j2.xml", plan.runFolder.resolve("log4j2.xml"));
+        Components made = new Components(plan, () -> installed);
         List<Component> servers = made.servers();
         List<Component> services = made.services();
-        List<Component> cluster = flink.cluster();
         try {
-            stages.expect(servers.size() + services.size() + cluster.size());
+            stages.expect(servers.size() + services.size());
             stages.start(servers);
             initialize();
-            stages.start(join(cluster, services));
+            stages.start(services);
             startJobs(Map.of());
             requireAllAlive();
             record(state().with(StackState.Phase.RUNNING, ""));
@@ -243,21 +239,17 @@ public final class LocalStack implements AutoCloseable {
     private void requireAllAlive() {
         for (ComponentRecord component : state().components()) {
             if (!component.process().isAlive()) {
-                throw new StackException(component.name() + " has ended while others were starting; its log "
-                        + component.log() + " ends with:\n" + LogTail.of(Path.of(component.log()), TAIL_LINES));
+                throw new StackException(component.name() + " has ended while others were starting"
+                        + LogTail.quote(Path.of(component.log())));
             }
         }
     }
 
-    private static List<Component> join(List<Component> first, List<Component> second) {
-        List<Component> all = new ArrayList<>(first);
-        all.addAll(second);
-        return all;
-    }
-
     private synchronized void onStarted(Component component) {
         components.put(component.name(), component);
-        record(state.with(components.values().stream().map(Component::describe).toList()));
+        List<ComponentRecord> all =
+                components.values().stream().map(Component::describe).toList();
+        record(state.with(state.phase(), state.message(), all));
         supervision.watch(component);
     }
 
@@ -290,26 +282,14 @@ public final class LocalStack implements AutoCloseable {
         return new StackState(
                 StackState.Phase.STARTING,
                 self,
-                plan.control(),
+                plan.control,
                 Instant.now().toString(),
-                runFolder.toString(),
+                plan.runFolder.toString(),
                 configurationFile().toString(),
-                plan.options().regions().stream().map(Region::name).toList(),
+                plan.options.regions.stream().map(Region::name).toList(),
                 "",
                 List.of(),
-                plan.links());
-    }
-
-    private void copyLogConfiguration() {
-        Path target = runFolder.resolve("log4j2.xml");
-        try (InputStream resource = LocalStack.class.getResourceAsStream("stack-log4j2.xml")) {
-            if (resource == null) {
-                throw new IllegalStateException("stack-log4j2.xml is not beside " + LocalStack.class);
-            }
-            Files.copy(resource, target, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw new StackException("cannot write " + target + ": " + e.getMessage(), e);
-        }
+                plan.links);
     }
 
     private static Map<String, String> earlierPasswords(Path runFolder) {

@@ -1,26 +1,10 @@
 package io.foreshard.stack;
 
-import java.time.Duration;
-
-/** Gets the progress of a stack; called from several threads, one at a time. */
+/** Gets the progress of a stack, line by line; called from several threads. */
+@FunctionalInterface
 public interface Progress {
 
-    /** @param done components that are ready, this one included */
-    void started(String component, Duration took, int done, int of);
+    Progress SILENT = text -> {};
 
-    /** Anything else worth a line. */
     void note(String text);
-
-    /** Ignores everything. */
-    Progress SILENT = new Progress() {
-        @Override
-        public void started(String component, Duration took, int done, int of) {
-            // Silent.
-        }
-
-        @Override
-        public void note(String text) {
-            // Silent.
-        }
-    };
 }

@@ -1,5 +1,6 @@
 package io.foreshard.stack;
 
+import io.foreshard.servers.HealthChecks;
 import java.io.IOException;
 
 /** Metrics in the text format of Prometheus. Stateless. */
@@ -9,7 +10,7 @@ public final class PrometheusText {
 
     /** The metrics page of a process on this machine. */
     public static String read(int port) throws IOException {
-        return Readiness.read(port, "/metrics");
+        return HealthChecks.page(port, "/metrics");
     }
 
     /** The sum over all series of a metric whose line contains this label; 0 if there is none. */

@@ -1,6 +1,5 @@
 package io.foreshard.stack;
 
-import io.foreshard.core.Region;
 import io.foreshard.stack.proxy.LinkState;
 import java.io.IOException;
 import java.net.URI;
@@ -13,28 +12,9 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** Changes the links of a running proxy through its control port. Thread-safe. */
-public final class ProxyClient {
+public record ProxyClient(int controlPort) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
-    private final int controlPort;
-
-    ProxyClient(int controlPort) {
-        this.controlPort = controlPort;
-    }
-
-    /** Both directions between two regions. */
-    public void setState(Region one, Region other, LinkState state) {
-        change("from=" + one + "&to=" + other + "&both=true&state="
-                + state.name().toLowerCase(Locale.ROOT));
-    }
-
-    /** Both directions between two regions. */
-    public void setRoundTrip(Region one, Region other, Duration roundTrip) {
-        change("from=" + one + "&to=" + other + "&both=true&roundTripMillis=" + roundTrip.toNanos() / 1e6);
-    }
 
     /** One way from a region to one server, by the name of its link. */
     public void setState(String link, LinkState state) {
@@ -42,8 +22,8 @@ public final class ProxyClient {
     }
 
     /** One way from a region to one server, by the name of its link. */
-    public void setRoundTrip(String link, Duration roundTrip) {
-        change("name=" + encoded(link) + "&roundTripMillis=" + roundTrip.toNanos() / 1e6);
+    public void setRoundTripMillis(String link, double millis) {
+        change("name=" + encoded(link) + "&roundTripMillis=" + millis);
     }
 
     /** Lets an address lead to another port; its connections end. */
@@ -66,7 +46,8 @@ public final class ProxyClient {
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+            HttpResponse<String> answer =
+                    HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() != 200) {
                 throw new StackException("the proxy refused '" + query + "': " + answer.body());
             }

@@ -1,15 +1,14 @@
 package io.foreshard.stack;
 
+import io.foreshard.servers.Disk;
 import io.foreshard.servers.JavaProgram;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The programs of one release: a checkout with what its build left there. Immutable.
@@ -39,8 +38,7 @@ public record Release(Path project, String command) {
      * @throws StackException if it is not built
      */
     public static String exampleClassPath(String name) {
-        Path built = CURRENT.project.resolve(Path.of("examples", name, "target"));
-        return built.resolve("classes") + File.pathSeparator + read(built.resolve("classpath.txt"));
+        return classPathOf(CURRENT.project.resolve(Path.of("examples", name)));
     }
 
     /** A file of such an application, for those who operate it. */
@@ -57,10 +55,13 @@ public record Release(Path project, String command) {
         if (equals(CURRENT)) {
             return JavaProgram.classPath();
         }
-        return Stream.of("migration-executor", "cache-sidecar")
-                .map(module -> project.resolve(module).resolve("target"))
-                .map(built -> built.resolve("classes") + File.pathSeparator + read(built.resolve("classpath.txt")))
-                .collect(Collectors.joining(File.pathSeparator));
+        return classPathOf(project.resolve("migration-executor"))
+                + File.pathSeparator
+                + classPathOf(project.resolve("cache-sidecar"));
+    }
+
+    private static String classPathOf(Path module) {
+        return module.resolve("target/classes") + File.pathSeparator + read(module.resolve("target/classpath.txt"));
     }
 
     /**
@@ -70,8 +71,8 @@ public record Release(Path project, String command) {
      */
     Path jobsJar() {
         Path folder = project.resolve(Path.of("flink-jobs", "target"));
-        return jars(folder).stream()
-                .max(Comparator.comparing(Release::lastModified))
+        return Disk.list(folder, JOBS_JAR).stream()
+                .max(Comparator.comparing(jar -> jar.toFile().lastModified()))
                 .orElseThrow(() -> new StackException(
                         "the jar of the Flink jobs is not there (" + folder + "/" + JOBS_JAR + "); " + BUILD));
     }
@@ -84,33 +85,9 @@ public record Release(Path project, String command) {
         }
     }
 
-    private static List<Path> jars(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        var matcher = folder.getFileSystem().getPathMatcher("glob:" + JOBS_JAR);
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> matcher.matches(file.getFileName())).toList();
-        } catch (IOException e) {
-            throw new StackException("cannot list " + folder + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static long lastModified(Path jar) {
-        return jar.toFile().lastModified();
-    }
-
     /** Where this class was built: PROJECT/local-stack/target/classes, or a jar beside that folder. */
     private static Path location() {
-        try {
-            Path code = Path.of(Release.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-            return code.resolve(Path.of("..", "..", "..")).normalize();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("this class was loaded from a place that is no file", e);
-        }
+        URL code = Release.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(code.toString())).resolve("../../..").normalize();
     }
 }

@@ -1,13 +1,13 @@
 package io.foreshard.stack;
 
+import io.foreshard.servers.Disk;
 import io.foreshard.servers.TemporaryFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The one folder a stack writes into: checked and emptied before a start. */
 final class RunFolder {
@@ -26,7 +26,7 @@ final class RunFolder {
     static Path reachable(Path wanted) {
         Path folder = wanted.toAbsolutePath().normalize();
         boolean root = "root".equals(System.getProperty("user.name"));
-        if (!root || closedFolderAbove(folder).isEmpty()) {
+        if (!root || Disk.closedFolderAbove(folder).isEmpty()) {
             return folder;
         }
         return Path.of(
@@ -52,55 +52,32 @@ final class RunFolder {
         if (!keepData) {
             TemporaryFolder.delete(folder);
         }
-        create(folder);
+        // The user that PostgreSQL runs as must get through it, but sees nothing else.
+        create(folder, "rwx--x--x");
+        Disk.write(folder.resolve(OWNED), List.of());
+        createPrivate(folder.resolve("logs"));
         requireSpace(folder);
     }
 
-    private static Optional<Path> closedFolderAbove(Path folder) {
-        for (Path above = folder.getParent(); above != null; above = above.getParent()) {
-            try {
-                if (Files.exists(above)
-                        && !Files.getPosixFilePermissions(above).contains(PosixFilePermission.OTHERS_EXECUTE)) {
-                    return Optional.of(above);
-                }
-            } catch (IOException e) {
-                return Optional.of(above);
-            }
-        }
-        return Optional.empty();
+    /** Of a JVM of the stack. */
+    static Path log(Path folder, String name) {
+        return folder.resolve("logs").resolve(name.replace(' ', '-') + ".log");
     }
 
     private static boolean holdsSomething(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            return Files.exists(folder);
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.findAny().isPresent();
-        } catch (IOException e) {
-            throw new StackException("cannot list " + folder + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** The user that PostgreSQL runs as must get through it, but sees nothing else. */
-    private static void create(Path folder) {
-        try {
-            Files.createDirectories(folder);
-            Files.writeString(folder.resolve(OWNED), "");
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
-        } catch (IOException e) {
-            throw new StackException("cannot create the run folder " + folder + ": " + e.getMessage(), e);
-        }
-        createPrivate(folder.resolve("logs"));
+        return Files.isDirectory(folder) ? !Disk.list(folder, "*").isEmpty() : Files.exists(folder);
     }
 
     /** Creates a folder that other users cannot look into: logs and data name customers. */
     static Path createPrivate(Path folder) {
-        try {
+        return create(folder, "rwx------");
+    }
+
+    private static Path create(Path folder, String permissions) {
+        return Disk.attempt("create " + folder, () -> {
             Files.createDirectories(folder);
-            return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-        } catch (IOException e) {
-            throw new StackException("cannot create " + folder + ": " + e.getMessage(), e);
-        }
+            return Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString(permissions));
+        });
     }
 
     private static void requireSpace(Path folder) {

@@ -3,9 +3,9 @@ package io.foreshard.stack;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.servers.PortLease;
 import io.foreshard.servers.ServerException;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -41,8 +41,7 @@ final class StackControl implements AutoCloseable {
         this.endpoint = endpoint;
         this.restart = restart;
         try {
-            InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-            server = HttpServer.create(new InetSocketAddress(loopback, endpoint.port()), 16);
+            server = HttpServer.create(new InetSocketAddress(PortLease.loopback(), endpoint.port()), 16);
         } catch (IOException e) {
             throw new StackException(
                     "the supervisor cannot listen on port " + endpoint.port() + ": " + e.getMessage(), e);

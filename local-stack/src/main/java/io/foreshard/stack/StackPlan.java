@@ -7,6 +7,7 @@ import io.foreshard.servers.EtcdMember;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.PortLease;
 import io.foreshard.stack.proxy.LinkSpec;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,108 +19,64 @@ import java.util.Optional;
 
 /**
  * Every server of a stack with its port, and every link between regions: decided before anything starts, since Kafka
- * must know the proxy's ports. Holds the leases of the ports until it is closed. Immutable but for that.
+ * must know the proxy's ports. Holds the leases of the ports until it is closed. Only read, but for that.
  */
 final class StackPlan implements AutoCloseable {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final StackOptions options;
     private final List<PortLease> leases = new ArrayList<>();
-    private final List<RegionPlan> regions = new ArrayList<>();
-    private final List<LinkSpec> links = new ArrayList<>();
-    private final Map<Region, KafkaOptions.View> kafkaViews = new LinkedHashMap<>();
-    private final List<Integer> executorPorts = new ArrayList<>();
-    private final int kafkaPort;
-    private final String kafkaPassword = password();
-    private final List<EtcdMember> etcd = new ArrayList<>();
-    private final int flinkPort;
-    private final int flinkRpcPort;
-    private final List<Integer> flinkMetricsPorts;
-    private final int proxyControlPort;
-    private final StackControl.Endpoint control;
+
+    final StackOptions options;
+    final Path runFolder;
+    final Path configurationFile;
+    final List<RegionPlan> regions = new ArrayList<>();
+    final List<Integer> executorPorts = new ArrayList<>();
+    final int kafkaPort = port();
+    final int proxyControlPort = port();
+    final int jobManagerMetricsPort = port();
+    final int taskManagerMetricsPort = port();
+
+    /** Of Flink's web page and REST interface. */
+    final int flinkPort = port();
+
+    /** Where the TaskManager finds the JobManager. */
+    final int flinkRpcPort = port();
+
+    /** Every cross-region way, what goes through the proxy. */
+    final List<LinkSpec> links = new ArrayList<>();
+
+    /** How Kafka shows itself to the regions that it is not in, and to all if they log in. */
+    final Map<Region, KafkaOptions.View> kafkaViews = new LinkedHashMap<>();
+
+    /** Of all its users, if it has any. */
+    final String kafkaPassword = password();
+
+    /** One is named etcd, several have a number. */
+    final List<EtcdMember> etcd = new ArrayList<>();
+
+    /** Of the supervisor itself. */
+    final StackControl.Endpoint control = new StackControl.Endpoint(port(), password());
 
     /** @param earlierPasswords of stores whose data is used again, by partition */
     StackPlan(StackOptions options, Map<String, String> earlierPasswords) {
         this.options = options;
-        this.kafkaPort = port();
-        planEtcd(options.etcdMembers());
-        this.flinkPort = port();
-        this.flinkRpcPort = port();
-        this.flinkMetricsPorts = List.of(port(), port());
-        this.proxyControlPort = port();
-        this.control = new StackControl.Endpoint(port(), password());
-        for (int i = 0; i < options.executors(); i++) {
+        this.runFolder = RunFolder.reachable(options.runFolder);
+        this.configurationFile = runFolder.resolve("foreshard.yaml");
+        for (int i = 1; i <= options.etcdMembers; i++) {
+            etcd.add(new EtcdMember(options.etcdMembers == 1 ? "etcd" : "etcd-" + i, port(), port()));
+        }
+        for (int i = 0; i < options.executors; i++) {
             executorPorts.add(port());
         }
-        for (int i = 0; i < options.regions().size(); i++) {
-            regions.add(planRegion(options.regions().get(i), i, earlierPasswords));
+        for (int i = 0; i < options.regions.size(); i++) {
+            regions.add(planRegion(options.regions.get(i), i, earlierPasswords));
         }
-        options.regions().forEach(this::planLinksFrom);
-        if (options.kafkaLogin()) {
+        options.regions.forEach(this::planLinksFrom);
+        if (options.kafkaLogin) {
             int login = port();
             kafkaViews.put(options.controlPlane(), new KafkaOptions.View(login, login));
         }
-    }
-
-    StackOptions options() {
-        return options;
-    }
-
-    List<RegionPlan> regions() {
-        return List.copyOf(regions);
-    }
-
-    /** Every cross-region way, what goes through the proxy. */
-    List<LinkSpec> links() {
-        return List.copyOf(links);
-    }
-
-    /** How Kafka shows itself to the regions that it is not in, and to all if they log in. */
-    Map<Region, KafkaOptions.View> kafkaViews() {
-        return Map.copyOf(kafkaViews);
-    }
-
-    List<Integer> executorPorts() {
-        return List.copyOf(executorPorts);
-    }
-
-    /** Of all its users, if it has any. */
-    String kafkaPassword() {
-        return kafkaPassword;
-    }
-
-    int kafkaPort() {
-        return kafkaPort;
-    }
-
-    /** One is named etcd, several have a number. */
-    List<EtcdMember> etcd() {
-        return List.copyOf(etcd);
-    }
-
-    /** Of Flink's web page and REST interface. */
-    int flinkPort() {
-        return flinkPort;
-    }
-
-    /** Where the TaskManager finds the JobManager. */
-    int flinkRpcPort() {
-        return flinkRpcPort;
-    }
-
-    /** Of JobManager and TaskManager. */
-    List<Integer> flinkMetricsPorts() {
-        return flinkMetricsPorts;
-    }
-
-    int proxyControlPort() {
-        return proxyControlPort;
-    }
-
-    /** Of the supervisor itself. */
-    StackControl.Endpoint control() {
-        return control;
     }
 
     /** The port at which clients of a region reach a server of another one, or empty if it is in their own. */
@@ -137,24 +94,17 @@ final class StackPlan implements AutoCloseable {
         leases.clear();
     }
 
-    private void planEtcd(int members) {
-        for (int i = 1; i <= members; i++) {
-            etcd.add(new EtcdMember(members == 1 ? "etcd" : "etcd-" + i, port(), port()));
-        }
-    }
-
     private RegionPlan planRegion(Region region, int index, Map<String, String> earlierPasswords) {
         PartitionId partition = new PartitionId(region + "-1");
-        String earlier = earlierPasswords.get(partition.name());
-        Kind kind = options.store().ofRegion(index);
+        Kind kind = options.store.ofRegion(index);
         int storePort = port();
         return new RegionPlan(
                 region,
                 partition,
                 kind,
-                earlier == null ? password() : earlier,
+                earlierPasswords.getOrDefault(partition.name(), password()),
                 storePort,
-                options.standbys() && kind == Kind.POSTGRES ? planAddress(region, partition, storePort) : List.of(),
+                options.standbys && kind == Kind.POSTGRES ? planAddress(region, partition, storePort) : List.of(),
                 port(),
                 port(),
                 port());
@@ -191,9 +141,9 @@ final class StackPlan implements AutoCloseable {
 
     private Duration roundTrip(Region from, Region to) {
         return Optional.ofNullable(
-                        options.roundTrips().getOrDefault(from, Map.of()).get(to))
+                        options.roundTrips.getOrDefault(from, Map.of()).get(to))
                 .or(() -> Optional.ofNullable(
-                        options.roundTrips().getOrDefault(to, Map.of()).get(from)))
+                        options.roundTrips.getOrDefault(to, Map.of()).get(from)))
                 .orElseThrow(() -> new StackException("no round trip given between " + from + " and " + to));
     }
 

@@ -34,31 +34,12 @@ public record StackState(
     }
 
     StackState with(Phase newPhase, String newMessage) {
-        return new StackState(
-                newPhase,
-                supervisor,
-                control,
-                startedAt,
-                runFolder,
-                configuration,
-                regions,
-                newMessage,
-                components,
-                links);
+        return with(newPhase, newMessage, components);
     }
 
-    StackState with(List<ComponentRecord> newComponents) {
+    StackState with(Phase phase, String message, List<ComponentRecord> components) {
         return new StackState(
-                phase,
-                supervisor,
-                control,
-                startedAt,
-                runFolder,
-                configuration,
-                regions,
-                message,
-                newComponents,
-                links);
+                phase, supervisor, control, startedAt, runFolder, configuration, regions, message, components, links);
     }
 
     /** Whether the stack is up, with all or with some of its components. */

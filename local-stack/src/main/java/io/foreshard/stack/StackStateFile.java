@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,5 +66,18 @@ public final class StackStateFile {
         } catch (IOException e) {
             throw new IllegalStateException("a record did not become JSON", e);
         }
+    }
+
+    /** As {@code status --json} prints it: what is recorded but for the supervisor's token, and which of it is alive. */
+    static String toStatusJson(StackState state) {
+        ObjectNode status = JSON.createObjectNode().put("phase", state.phase().name());
+        status.put("supervised", state.isSupervised()).setAll(JSON.<ObjectNode>valueToTree(state));
+        status.remove("control");
+        ArrayNode components = status.putArray("components");
+        for (ComponentRecord component : state.components()) {
+            ObjectNode entry = JSON.valueToTree(component);
+            components.add(entry.put("alive", component.process().isAlive()));
+        }
+        return toJson(status);
     }
 }

@@ -1,6 +1,6 @@
 package io.foreshard.stack;
 
-import java.nio.file.Path;
+import io.foreshard.servers.HealthCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.apache.flink.runtime.util.config.memory.ProcessMemorySpec;
  * alone. A TaskManager that dies is started again by the stack, as an init system would: a spare one would hold its
  * memory all the time, and is not back sooner than Flink needs to notice the loss.
  */
-final class StandaloneFlink {
+record StandaloneFlink(StackPlan plan, Configuration settings, String classPath) {
 
     static final String JOB_MANAGER = "flink jobmanager";
     static final String TASK_MANAGER = "flink taskmanager";
@@ -38,72 +38,55 @@ final class StandaloneFlink {
 
     private static final String METRICS_PORT = "metrics.reporter.prometheus.port=";
 
-    private final StackPlan plan;
-    private final Path runFolder;
-    private final FlinkSettings settings;
-    private final String classPath;
-
-    StandaloneFlink(StackPlan plan, Path runFolder, FlinkSettings settings, String classPath) {
-        this.plan = plan;
-        this.runFolder = runFolder;
-        this.settings = settings;
-        this.classPath = classPath;
+    static List<Component> components(StackPlan plan) {
+        // Before anything starts, so that missing build output is reported early.
+        String classPath = Release.flinkClassPath();
+        plan.options.release.jobsJar();
+        StandaloneFlink flink = new StandaloneFlink(plan, FlinkSettings.write(plan), classPath);
+        return List.of(flink.jobManager(), flink.taskManager());
     }
 
-    Component jobManager() {
-        JobManagerProcessSpec memory = JobManagerProcessUtils.processSpecFromConfig(settings.toConfiguration());
-        int web = plan.flinkPort();
-        int metrics = plan.flinkMetricsPorts().get(0);
+    private Component jobManager() {
+        JobManagerProcessSpec memory = JobManagerProcessUtils.processSpecFromConfig(settings);
+        int web = plan.flinkPort;
+        int rpc = plan.flinkRpcPort;
+        int metrics = plan.jobManagerMetricsPort;
         List<String> arguments = arguments(metrics, JobManagerProcessUtils.generateDynamicConfigsStr(memory));
-        JvmSpec.Address address = new JvmSpec.Address(
-                web, Map.of("web", web, "rpc", plan.flinkRpcPort(), "metrics", metrics), "http://127.0.0.1:" + web);
         String mainClass = "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint";
-        return new JvmComponent(
-                spec(JOB_MANAGER, mainClass, arguments, memory, address, false), Readiness.http(web, "/overview"));
+        JvmProgram program = program(JOB_MANAGER, mainClass, arguments, memory);
+        Map<String, Integer> ports = Map.of("web", web, "rpc", rpc, "metrics", metrics);
+        return new JvmServer(JOB_MANAGER, plan.runFolder, program, Readiness.http(web, "/overview"), web, rpc, metrics)
+                .asComponent("flink", plan.options.controlPlane().name(), ports);
     }
 
-    /** Ready once it is registered. */
-    Component taskManager() {
-        Configuration configuration = settings.toConfiguration();
-        TaskExecutorProcessSpec memory = TaskExecutorProcessUtils.processSpecFromConfig(configuration);
-        int metrics = plan.flinkMetricsPorts().get(1);
+    private Component taskManager() {
+        TaskExecutorProcessSpec memory = TaskExecutorProcessUtils.processSpecFromConfig(settings);
+        int metrics = plan.taskManagerMetricsPort;
         List<String> arguments = arguments(metrics, TaskExecutorProcessUtils.generateDynamicConfigsStr(memory));
-        JvmSpec.Address address =
-                new JvmSpec.Address(metrics, Map.of("metrics", metrics), "http://127.0.0.1:" + metrics + "/metrics");
         String mainClass = "org.apache.flink.runtime.taskexecutor.TaskManagerRunner";
-        return new JvmComponent(
-                spec(TASK_MANAGER, mainClass, arguments, memory, address, true),
-                () -> new FlinkRest(plan.flinkPort()).hasTaskManager(metrics));
+        JvmProgram program = program(TASK_MANAGER, mainClass, arguments, memory);
+        HealthCheck registered = () -> new FlinkRest(plan.flinkPort).hasTaskManager(metrics);
+        return new JvmServer(TASK_MANAGER, plan.runFolder, program, registered, metrics)
+                .asComponent("flink", plan.options.controlPlane().name(), Map.of("metrics", metrics))
+                .withUri("http://127.0.0.1:" + metrics + "/metrics")
+                .withAutoRestart();
     }
 
-    private JvmSpec spec(
-            String name,
-            String mainClass,
-            List<String> arguments,
-            ProcessMemorySpec memory,
-            JvmSpec.Address address,
-            boolean restarts) {
+    private JvmProgram program(String name, String mainClass, List<String> arguments, ProcessMemorySpec memory) {
         String heap = Long.toString(memory.getJvmHeapMemorySize().getBytes());
         List<String> options = new ArrayList<>(OPENED);
-        options.add("-Xms" + heap);
+        options.addAll(List.of("-Xms" + heap, "-Xmx" + heap));
         options.add("-XX:MaxDirectMemorySize=" + memory.getJvmDirectMemorySize().getBytes());
         options.add("-XX:MaxMetaspaceSize=" + memory.getJvmMetaspaceSize().getBytes());
         // The web page shows this file as the process's log.
-        options.add("-Dlog.file=" + runFolder.resolve("logs").resolve(name.replace(' ', '-') + ".log"));
-        return new JvmSpec(
-                name,
-                "flink",
-                plan.options().controlPlane().name(),
-                runFolder,
-                new JvmSpec.Program(mainClass, arguments, Map.of(), new JvmSpec.Jvm(heap, () -> classPath, options)),
-                address,
-                restarts);
+        options.add("-Dlog.file=" + RunFolder.log(plan.runFolder, name));
+        return new JvmProgram(mainClass, arguments, options, () -> classPath, Map.of());
     }
 
     /** @param dynamic {@code -D key=value} pairs, separated by blanks: the sizes that were derived */
     private List<String> arguments(int metricsPort, String dynamic) {
-        List<String> arguments =
-                new ArrayList<>(List.of("--configDir", settings.folder().toString(), "-D", METRICS_PORT + metricsPort));
+        List<String> arguments = new ArrayList<>(
+                List.of("--configDir", FlinkSettings.folder(plan).toString(), "-D", METRICS_PORT + metricsPort));
         arguments.addAll(List.of(dynamic.strip().split(" +", -1)));
         return arguments;
     }

@@ -46,7 +46,7 @@ final class StatusCommand implements Callable<Integer> {
             System.out.println(form.json ? NO_STACK : "No stack in " + runFolder.folder());
             return NOT_RUNNING;
         }
-        print(form.json ? StackStateFile.toJson(StatusReport.of(state.get())) : StatusTable.of(state.get()));
+        print(form.json ? StackStateFile.toStatusJson(state.get()) : StatusTable.of(state.get()));
         return running ? 0 : NOT_RUNNING;
     }
 

@@ -5,29 +5,18 @@ import java.util.Locale;
 /** A state as a table for people. */
 final class StatusTable {
 
+    private static final String ROW = "%-26s %-13s %-8s %-8s %s%n";
+
     private StatusTable() {}
 
     static String of(StackState state) {
         StringBuilder table = new StringBuilder();
-        table.append(String.format(
-                Locale.ROOT,
-                "Stack in %s: %s%n%n%-26s %-13s %-8s %-8s %s%n",
-                state.runFolder(),
-                phase(state),
-                "component",
-                "region",
-                "process",
-                "state",
-                "address"));
+        table.append("Stack in %s: %s%n%n".formatted(state.runFolder(), phase(state)));
+        table.append(ROW.formatted("component", "region", "process", "state", "address"));
         for (ComponentRecord component : state.components()) {
-            table.append(String.format(
-                    Locale.ROOT,
-                    "%-26s %-13s %-8d %-8s %s%n",
-                    component.name(),
-                    component.region(),
-                    component.process().pid(),
-                    component.process().isAlive() ? "alive" : "ended",
-                    component.uri()));
+            ProcessIdentity process = component.process();
+            String life = process.isAlive() ? "alive" : "ended";
+            table.append(ROW.formatted(component.name(), component.region(), process.pid(), life, component.uri()));
         }
         table.append(String.format(Locale.ROOT, "%nConfiguration: %s", state.configuration()));
         if (!state.message().isEmpty()) {

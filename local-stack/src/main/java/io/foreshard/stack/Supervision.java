@@ -1,16 +1,11 @@
 package io.foreshard.stack;
 
-import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -23,13 +18,12 @@ final class Supervision implements AutoCloseable {
     private static final int MAX_RESTARTS = 10;
 
     private static final Duration PERIOD = Duration.ofMinutes(5);
-    private static final int END_SECONDS = 60;
 
     private final Progress progress;
     private final Consumer<Component> onRestarted;
     private final Map<Component, CompletableFuture<Void>> lives = new HashMap<>();
     private final Map<Component, Deque<Long>> restarts = new HashMap<>();
-    private final ExecutorService restarter = Executors.newSingleThreadExecutor(DaemonThreads.named("stack-restarter"));
+    private final Tasks restarter = new Tasks("stack-restarter", 1);
 
     Supervision(Progress progress, Consumer<Component> onRestarted) {
         this.progress = progress;
@@ -45,25 +39,15 @@ final class Supervision implements AutoCloseable {
         var unused = life.thenRun(() -> onEnd(component, life));
     }
 
-    /** What is done to a component that ends or replaces its process. */
-    @FunctionalInterface
-    interface Change {
-        void perform() throws InterruptedException;
-    }
-
     /** Restarts a component on request, whether it lives or not. */
     void restart(Component component) throws InterruptedException {
         replace(component, component::restart);
     }
 
     /** Performs a change after which the component has another process. */
-    void replace(Component component, Change change) throws InterruptedException {
+    void replace(Component component, Runnable change) throws InterruptedException {
         forget(component);
-        try {
-            restarter.submit(() -> replaceNow(component, change)).get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
-        }
+        restarter.run(() -> replaceNow(component, change));
     }
 
     /** No restart is under way when it returns, and none follows. */
@@ -72,14 +56,7 @@ final class Supervision implements AutoCloseable {
         synchronized (this) {
             lives.clear();
         }
-        restarter.shutdownNow();
-        try {
-            if (!restarter.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-                progress.note("a component that was restarting does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        restarter.closeAndWait(() -> progress.note("a component that was restarting does not end"));
     }
 
     private synchronized void forget(Component component) {
@@ -102,7 +79,7 @@ final class Supervision implements AutoCloseable {
             }
         }
         progress.note(component.name() + " has ended and is being restarted");
-        var unused = restarter.submit(() -> restartAndSay(component));
+        restarter.execute(() -> restartAndReport(component));
     }
 
     private boolean mayRestart(Component component) {
@@ -116,22 +93,19 @@ final class Supervision implements AutoCloseable {
         return true;
     }
 
-    private void restartAndSay(Component component) {
+    private void restartAndReport(Component component) {
         long start = System.nanoTime();
         try {
-            var unused = replaceNow(component, component::restart);
+            replaceNow(component, component::restart);
             long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
             progress.note(component.name() + " is back after " + millis / 1000.0 + " s");
         } catch (RuntimeException e) {
             progress.note(component.name() + " could not be restarted: " + e.getMessage());
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
         }
     }
 
-    private Component replaceNow(Component component, Change change) throws InterruptedException {
-        change.perform();
+    private void replaceNow(Component component, Runnable change) {
+        change.run();
         onRestarted.accept(component);
-        return component;
     }
 }

@@ -82,7 +82,8 @@ final class UpCommand implements Callable<Integer> {
                     runFolder.folder(),
                     spec.root().commandLine().getParseResult().originalArgs());
         }
-        try (LocalStack stack = LocalStack.start(options(), new TerminalProgress())) {
+        Progress progress = new TerminalProgress(System.out);
+        try (LocalStack stack = LocalStack.start(options(), progress)) {
             if (!detached) {
                 System.out.println(StatusTable.of(stack.state()));
                 System.out.println("Running. Stop it with Ctrl-C, or from elsewhere with: scripts/stack down");

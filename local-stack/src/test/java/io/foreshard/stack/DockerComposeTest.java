@@ -58,7 +58,7 @@ class DockerComposeTest {
         List<String> arguments = compose.service("submit").command();
         assertEquals("submit-jobs", arguments.get(0));
         assertEquals("jobmanager:8081", arguments.get(1));
-        for (String job : FlinkComponents.JOBS) {
+        for (String job : FlinkJobs.JOBS) {
             String simpleName = job.substring(job.lastIndexOf('.') + 1);
             assertTrue(script.contains(simpleName), script);
             Class<?> main = Class.forName(job);

@@ -102,7 +102,7 @@ class FlinkClusterIT {
 
     /** Commands with a key in place of a password, and one without the rights that it needs. */
     private static void useCertificate(LocalStack stack) throws IOException {
-        KafkaServer kafka = (KafkaServer) ((ServerComponent) stack.component(Components.KAFKA)).server();
+        KafkaServer kafka = (KafkaServer) stack.component(Components.KAFKA).server();
         Path file = stack.runFolder().resolve("certificate.yaml");
         ConfigurationDocument.read(stack.configurationFile())
                 .set("kafka.securityProtocol", "ssl")
@@ -184,7 +184,7 @@ class FlinkClusterIT {
 
     private static void awaitJobs(FlinkRest flink) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!flink.run(FlinkComponents.JOBS.size())) {
+        while (!flink.run(FlinkJobs.JOBS.size())) {
             assertTrue(System.nanoTime() < deadline, "the jobs do not run again");
             Thread.sleep(100);
         }

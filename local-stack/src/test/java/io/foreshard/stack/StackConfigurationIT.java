@@ -56,7 +56,7 @@ class StackConfigurationIT {
     void everyRegionReachesItsOwnServersDirectlyAndOthersThroughTheProxy() {
         StackOptions options = StackOptions.defaults(folder.path());
         try (StackPlan plan = new StackPlan(options, Map.of())) {
-            ForeshardConfiguration written = StackConfiguration.write(plan, file());
+            ForeshardConfiguration written = StackConfiguration.write(plan);
             Set<Endpoint> proxied = new HashSet<>();
             for (PartitionConfiguration partition : written.partitions().values()) {
                 for (Region from : written.regions()) {
@@ -68,7 +68,7 @@ class StackConfigurationIT {
                 }
             }
             Region near = options.controlPlane();
-            for (Region far : options.regions().subList(1, options.regions().size())) {
+            for (Region far : options.regions.subList(1, options.regions.size())) {
                 assertNotEquals(
                         written.etcd().endpointsFrom(near), written.etcd().endpointsFrom(far));
                 assertNotEquals(
@@ -108,7 +108,7 @@ class StackConfigurationIT {
 
     private ForeshardConfiguration write(StackOptions options) {
         try (StackPlan plan = new StackPlan(options, Map.of())) {
-            return StackConfiguration.write(plan, file());
+            return StackConfiguration.write(plan);
         }
     }
 

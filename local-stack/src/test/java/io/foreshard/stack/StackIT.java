@@ -14,6 +14,7 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.LogTail;
+import io.foreshard.servers.ServerException;
 import io.foreshard.servers.TemporaryFolder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,7 +80,7 @@ class StackIT {
             assertClosedToOtherUsers(components);
             assertTopicsThrough(stack.configuration(), FAR);
             assertFarStoreIsARoundTripAway(stack);
-            stack.component("cache us-east").kill();
+            stack.component("cache us-east").server().kill();
             stack.restart("cache us-east");
             assertTrue(
                     find(stack.state().components(), "cache us-east").process().isAlive());
@@ -160,17 +161,12 @@ class StackIT {
     @Test
     void aTakenPortIsOneMessage() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            JvmSpec spec = new JvmSpec(
-                    "proxy",
-                    "proxy",
-                    "",
-                    folder.path(),
-                    new JvmSpec.Program("no.such.Main", List.of(), Map.of(), JvmSpec.Jvm.ofHeap("64m")),
-                    new JvmSpec.Address(taken.getLocalPort(), Map.of(), ""),
-                    false);
-            JvmComponent component = new JvmComponent(spec, Readiness.http(taken.getLocalPort(), "/"));
+            int port = taken.getLocalPort();
+            JvmProgram program = JvmProgram.of(StackIT.class, "64m");
+            Component component = new JvmServer("proxy", folder.path(), program, Readiness.http(port, "/"), port)
+                    .asComponent("proxy", "", Map.of());
             String message =
-                    assertThrows(StackException.class, component::start).getMessage();
+                    assertThrows(ServerException.class, component::start).getMessage();
             assertTrue(message.contains("port " + taken.getLocalPort() + " is taken"), message);
         }
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -87,35 +86,21 @@ class SupervisionTest {
     }
 
     /** Dies on request; alive again once restarted. */
-    private static final class FakeComponent implements Component {
-        private final String name;
+    private static final class FakeComponent extends Component {
         private final boolean restarting;
         private CompletableFuture<Void> exit = new CompletableFuture<>();
         private String failure = "";
         private volatile int restarts;
 
         FakeComponent(String name, boolean restarting) {
-            this.name = name;
+            super(name, "fake", "", () -> {
+                throw new UnsupportedOperationException("started by nobody here");
+            });
             this.restarting = restarting;
         }
 
         synchronized void die() {
             exit.complete(null);
-        }
-
-        @Override
-        public String name() {
-            return name;
-        }
-
-        @Override
-        public void start() {
-            throw new UnsupportedOperationException("started by nobody here");
-        }
-
-        @Override
-        public ComponentRecord describe() {
-            throw new UnsupportedOperationException("described by nobody here");
         }
 
         @Override
@@ -126,21 +111,6 @@ class SupervisionTest {
         @Override
         public boolean restartsOnExit() {
             return restarting;
-        }
-
-        @Override
-        public void kill() {
-            die();
-        }
-
-        @Override
-        public void pause() {
-            throw new UnsupportedOperationException("paused by nobody here");
-        }
-
-        @Override
-        public void resume() {
-            throw new UnsupportedOperationException("resumed by nobody here");
         }
 
         @Override
@@ -164,11 +134,6 @@ class SupervisionTest {
         private final List<String> texts = new ArrayList<>();
         private final Semaphore said = new Semaphore(0);
         private int read;
-
-        @Override
-        public void started(String component, Duration took, int done, int of) {
-            throw new AssertionError("nothing is started here for the first time");
-        }
 
         @Override
         public void note(String text) {

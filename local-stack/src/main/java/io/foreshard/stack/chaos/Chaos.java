@@ -113,12 +113,8 @@ public final class Chaos implements Callable<Integer> {
         TerminalProgress starting = new TerminalProgress(System.err);
         try (LocalStack stack = LocalStack.start(plan.stack(), starting)) {
             Path file = history == null ? stack.runFolder().resolve("history.jsonl") : history;
-            result = new ChaosRun(
-                            plan,
-                            stack,
-                            file,
-                            new ProgressLog(spec.commandLine().getErr()))
-                    .run();
+            ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
+            result = new ChaosRun(plan, stack, file, progress).run();
         }
         if (out != null) {
             Report.writeJson(result.report(), out);

@@ -1,16 +1,12 @@
 package io.foreshard.stack.chaos;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.stack.Tasks;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
@@ -24,42 +20,36 @@ final class ChaosClients implements AutoCloseable {
     private static final double EXPIRING = 0.1;
     private static final int THINK_MILLIS = 30;
     private static final int FAILED_MILLIS = 100;
-    private static final int END_SECONDS = 60;
+    private static final int MAX_CLIENTS = 1_000;
+    private static final Duration END_TIMEOUT = Duration.ofMinutes(1);
 
     private final Items items;
     private final List<Integer> ports;
-    private final RunClock clock;
-    private final HistoryWriter history;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("chaos-client"));
-    private List<? extends Future<?>> running = List.of();
+    private final History history;
+    private final Tasks threads = new Tasks("chaos-client", MAX_CLIENTS);
     private volatile boolean stopped;
 
     /** @param ports of the sidecars */
-    ChaosClients(Items items, List<Integer> ports, RunClock clock, HistoryWriter history) {
+    ChaosClients(Items items, List<Integer> ports, History history) {
         this.items = items;
         this.ports = List.copyOf(ports);
-        this.clock = clock;
         this.history = history;
     }
 
     void start(int clients, long seed) {
-        running = IntStream.range(0, clients)
-                .mapToObj(i -> threads.submit(() -> work(i, new Random(seed * 31 + i))))
-                .toList();
+        IntStream.range(0, clients).forEach(i -> threads.start(() -> work(i, new Random(seed * 31 + i))));
     }
 
-    private void work(int index, Random random) {
+    private void work(int index, Random random) throws InterruptedException {
         int port = ports.get(index % ports.size());
         boolean strict = index / ports.size() % 2 == 0;
-        try (SidecarConnection connection = new SidecarConnection("client-" + index, port, strict, clock, history)) {
+        try (SidecarConnection connection = new SidecarConnection("client-" + index, port, strict, history)) {
             while (!stopped) {
                 boolean answered = random.nextDouble() < EXPIRING
                         ? lockOrCount(connection, random)
                         : writeOrRead(connection, random, strict ? STRICT_WRITES : BOUNDED_WRITES);
                 TimeUnit.MILLISECONDS.sleep(answered ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -73,12 +63,10 @@ final class ChaosClients implements AutoCloseable {
     /** As services do it: whoever sets a lock has it until it expires; a window is set before it is counted up. */
     private boolean lockOrCount(SidecarConnection connection, Random random) {
         if (random.nextBoolean()) {
-            return connection
-                    .setIfAbsent(items.pickLock(random), items.nextToken(), Items.TIME_TO_LIVE)
-                    .isPresent();
+            return connection.setIfAbsent(items.pickLock(random), items.nextToken());
         }
-        ItemId window = items.pickWindow(random, clock.micros());
-        return connection.setIfAbsent(window, "0", Items.TIME_TO_LIVE).isPresent()
+        ItemId window = items.pickWindow(random, history.micros());
+        return connection.setIfAbsent(window, "0")
                 && connection.increment(window).isPresent();
     }
 
@@ -94,20 +82,12 @@ final class ChaosClients implements AutoCloseable {
     /** Waits for what is under way; a client that failed for a reason of ours makes this fail. */
     void stop() throws InterruptedException {
         stopped = true;
-        for (Future<?> client : running) {
-            try {
-                Object unused = client.get(END_SECONDS, TimeUnit.SECONDS);
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
-            } catch (TimeoutException e) {
-                throw new IllegalStateException("a client does not end within " + END_SECONDS + " s", e);
-            }
-        }
+        threads.awaitAll(END_TIMEOUT);
     }
 
     @Override
     public void close() {
         stopped = true;
-        threads.shutdownNow();
+        threads.close();
     }
 }

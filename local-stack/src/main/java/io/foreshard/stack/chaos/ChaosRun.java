@@ -2,33 +2,29 @@ package io.foreshard.stack.chaos;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** One run on a stack that runs: load, faults, convergence, check. For one thread. */
-final class ChaosRun {
+record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog progress) {
 
     private static final int STEP_MILLIS = 100;
-    private static final long REPORT_MICROS = TimeUnit.SECONDS.toMicros(10);
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Duration FAULT_TIMEOUT = Duration.ofMinutes(4);
+
+    /** More would leave a small machine with nothing but starting JVMs. */
+    private static final int FAULTS_AT_ONCE = 3;
 
     /** How long clients and migrations continue without faults. */
     private static final Duration AFTERMATH = Duration.ofSeconds(5);
-
-    private final ChaosPlan plan;
-    private final LocalStack stack;
-    private final Path historyFile;
-    private final ProgressLog progress;
-
-    ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog progress) {
-        this.plan = plan;
-        this.stack = stack;
-        this.historyFile = historyFile;
-        this.progress = progress;
-    }
 
     ChaosResult run() throws IOException, InterruptedException {
         if (!plan.tables()) {
@@ -45,45 +41,50 @@ final class ChaosRun {
 
     /** @param others items that migrate as well */
     private ChaosResult run(List<ItemId> others) throws IOException, InterruptedException {
-        try (FaultInjector faults = new FaultInjector(stack, progress::log);
+        try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
                 CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
                 Residency residency = new Residency(stack, load.items(), plan.seed(), progress::log)) {
             load.start(plan.clients(), plan.seed());
-            play(faults, residency, load);
+            Map<FaultKind, Integer> done = play(faults, residency, load);
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
             List<Violation> misplaced = residency.end();
-            return new ChaosResult(plan, faults.done(), residency.relocated(), 0, seen.with(misplaced));
+            return new ChaosResult(plan, done, residency.relocated(), 0, seen.with(misplaced));
         }
     }
 
-    private void play(FaultInjector faults, Residency residency, CheckedLoad load) throws InterruptedException {
-        RunClock clock = load.clock();
-        long start = clock.micros();
+    /** How many faults of each kind were done and undone; a component that does not come back makes this fail. */
+    private Map<FaultKind, Integer> play(Tasks faults, Residency residency, CheckedLoad load)
+            throws InterruptedException {
+        FaultActions actions = new FaultActions(stack, progress::log);
+        Map<FaultKind, Integer> done = new ConcurrentHashMap<>();
+        long start = System.nanoTime();
         long reported = start;
         List<PlannedFault> schedule = plan.faults();
         int next = 0;
         boolean restricted = false;
-        while (clock.micros() - start < micros(plan.length())) {
+        while (System.nanoTime() - start < plan.length().toNanos()) {
             while (next < schedule.size()
-                    && clock.micros() - start >= micros(schedule.get(next).at())) {
-                faults.begin(schedule.get(next++));
+                    && System.nanoTime() - start >= schedule.get(next).at().toNanos()) {
+                PlannedFault fault = schedule.get(next++);
+                faults.start(() -> {
+                    actions.hit(fault);
+                    done.merge(fault.kind(), 1, Integer::sum);
+                });
             }
-            if (!restricted && clock.micros() - start >= micros(plan.length()) / 3) {
+            if (!restricted && System.nanoTime() - start >= plan.length().toNanos() / 3) {
                 restricted = true;
                 residency.begin();
             }
-            if (clock.micros() - reported > REPORT_MICROS) {
-                reported = clock.micros();
+            if (System.nanoTime() - reported > REPORT_NANOS) {
+                reported = System.nanoTime();
                 progress.log(load.summary() + ", " + next + " of " + schedule.size() + " faults begun");
             }
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }
-        faults.awaitEnd();
+        faults.awaitAll(FAULT_TIMEOUT);
+        stack.proxy().openAll();
         progress.log("the faults are over");
         TimeUnit.MILLISECONDS.sleep(AFTERMATH.toMillis());
-    }
-
-    private static long micros(Duration duration) {
-        return TimeUnit.NANOSECONDS.toMicros(duration.toNanos());
+        return done;
     }
 }

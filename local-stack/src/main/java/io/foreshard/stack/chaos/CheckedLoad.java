@@ -2,6 +2,7 @@ package io.foreshard.stack.chaos;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
@@ -27,29 +28,26 @@ public final class CheckedLoad implements AutoCloseable {
     private final Path historyFile;
     private final ProgressLog progress;
     private final List<Integer> ports;
-    private final RunClock clock = new RunClock();
     private final Items items = new Items();
-    private final HistoryWriter history;
+    private final History history;
     private final MigrationOutcomes outcomes;
     private final ChaosClients clients;
     private final MigrationPressure migrations;
 
-    /** @param historyFile gets every operation */
-    public CheckedLoad(LocalStack stack, Path historyFile, long seed, ProgressLog progress) throws IOException {
-        this(stack, historyFile, seed, progress, List.of());
-    }
-
-    /** @param others items that migrate as well */
-    CheckedLoad(LocalStack stack, Path historyFile, long seed, ProgressLog progress, List<ItemId> others)
+    /**
+     * @param historyFile gets every operation
+     * @param others items that migrate as well
+     */
+    public CheckedLoad(LocalStack stack, Path historyFile, long seed, ProgressLog progress, List<ItemId> others)
             throws IOException {
         this.stack = stack;
         this.historyFile = historyFile;
         this.progress = progress;
         List<Region> regions = stack.configuration().regions();
         this.ports = regions.stream().map(stack::sidecarPort).toList();
-        this.history = new HistoryWriter(historyFile);
+        this.history = new History(historyFile);
         this.outcomes = new MigrationOutcomes(stack.configuration());
-        this.clients = new ChaosClients(items, ports, clock, history);
+        this.clients = new ChaosClients(items, ports, history);
         this.migrations = new MigrationPressure(
                 stack.configuration(),
                 () -> Stream.concat(items.current().stream(), others.stream()).toList(),
@@ -66,11 +64,11 @@ public final class CheckedLoad implements AutoCloseable {
     public List<Violation> probe(String component) throws InterruptedException {
         List<Violation> violations = new ArrayList<>();
         int port = stack.component(component).describe().port();
-        try (SidecarConnection connection = new SidecarConnection("probe", port, true, clock, history)) {
+        try (SidecarConnection connection = new SidecarConnection("probe", port, true, history)) {
             for (ItemId item : items.probes()) {
-                long deadline = clock.micros() + PROBE_MICROS;
+                long deadline = history.micros() + PROBE_MICROS;
                 boolean answered = connection.increment(item).isPresent();
-                while (!answered && clock.micros() < deadline) {
+                while (!answered && history.micros() < deadline) {
                     TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
                     answered = connection.increment(item).isPresent();
                 }
@@ -99,22 +97,18 @@ public final class CheckedLoad implements AutoCloseable {
         clients.stop();
         progress.log("waiting for all migrations to end, then reading every item back");
         FinalState state;
-        try (SidecarConnection connection = new SidecarConnection("audit", ports.get(0), true, clock, history);
-                FinalAudit audit = new FinalAudit(stack.configuration(), items, connection)) {
-            state = audit.look();
+        try (SidecarConnection connection = new SidecarConnection("audit", ports.get(0), true, history);
+                DirectStores stores = DirectStores.open(stack.configuration())) {
+            state = new FinalAudit(stores, items, connection).look();
         }
         history.close();
         progress.log("checking the history");
-        List<Operation> operations = HistoryReader.read(historyFile);
+        List<Operation> operations = History.read(historyFile);
         return new LoadResult(operations, outcomes.counts(), HistoryCheck.of(operations, state, stalenessBound));
     }
 
     Items items() {
         return items;
-    }
-
-    RunClock clock() {
-        return clock;
     }
 
     @Override

@@ -11,24 +11,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * The operations of one item that was set with a time to live. It certainly lives from the answer of the command that set it until its
  * time to live after that command was sent: the home counts, whatever clocks of sidecars say. In that time nothing else may set it, and a
- * counter keeps its count. Used once.
+ * counter keeps its count.
  */
-final class ExpiryCheck {
+record ExpiryCheck(String key, List<Operation> operations, Duration timeToLive, Duration stalenessBound) {
 
     /** A home counts in milliseconds. */
     private static final long ROUNDING_MICROS = 2_000;
-
-    private final String key;
-    private final List<Operation> operations;
-    private final long lifeMicros;
-    private final Duration stalenessBound;
-
-    ExpiryCheck(String key, List<Operation> operations, Duration timeToLive, Duration stalenessBound) {
-        this.key = key;
-        this.operations = List.copyOf(operations);
-        this.lifeMicros = TimeUnit.NANOSECONDS.toMicros(timeToLive.toNanos()) - ROUNDING_MICROS;
-        this.stalenessBound = stalenessBound;
-    }
 
     List<Violation> run() {
         List<Operation> sets = operations.stream()
@@ -56,14 +44,18 @@ final class ExpiryCheck {
 
     /** Whether there are two moments, one within each operation, that are a life apart. */
     private boolean mayBothBeSet(Operation one, Operation other) {
-        return other.end() - one.start() >= lifeMicros || one.end() - other.start() >= lifeMicros;
+        return other.end() - one.start() >= lifeMicros() || one.end() - other.start() >= lifeMicros();
     }
 
     private List<Operation> countedWhileAlive(Operation set) {
         return operations.stream()
                 .filter(operation -> operation.kind() == Kind.INCR
                         && operation.start() > set.end()
-                        && operation.end() < set.start() + lifeMicros)
+                        && operation.end() < set.start() + lifeMicros())
                 .toList();
+    }
+
+    private long lifeMicros() {
+        return TimeUnit.MICROSECONDS.convert(timeToLive) - ROUNDING_MICROS;
     }
 }

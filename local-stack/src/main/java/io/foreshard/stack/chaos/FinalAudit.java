@@ -1,6 +1,5 @@
 package io.foreshard.stack.chaos;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.MigrationRecords;
@@ -14,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Once the faults are over: waits until every migration has ended, then asks stores, map and sidecars. For one thread. */
-final class FinalAudit implements AutoCloseable {
+final class FinalAudit {
 
     /** Longer than any deadline and any backoff. */
     private static final Duration CONVERGENCE = Duration.ofMinutes(2);
@@ -36,10 +35,10 @@ final class FinalAudit implements AutoCloseable {
     private Duration patience = ANSWER;
 
     /** @param connection a strict one */
-    FinalAudit(ForeshardConfiguration configuration, Items items, SidecarConnection connection) {
+    FinalAudit(DirectStores stores, Items items, SidecarConnection connection) {
         this.items = items;
         this.connection = connection;
-        this.stores = DirectStores.open(configuration);
+        this.stores = stores;
         this.records = new MigrationRecords(stores.etcd());
     }
 
@@ -91,10 +90,5 @@ final class FinalAudit implements AutoCloseable {
         }
         patience = answer.isEmpty() ? ANSWER_AFTER_FAILURE : patience;
         return answer;
-    }
-
-    @Override
-    public void close() {
-        stores.close();
     }
 }

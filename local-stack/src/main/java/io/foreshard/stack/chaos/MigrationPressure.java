@@ -9,6 +9,7 @@ import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
@@ -22,7 +23,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -49,7 +49,7 @@ final class MigrationPressure implements AutoCloseable {
     private final ShardMap map;
     private final KafkaProducer<byte[], byte[]> producer;
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
-    private final Thread thread = new Thread(this::run, "chaos-migrations");
+    private final Thread thread = DaemonThreads.of("chaos-migrations", this::run);
     private final long seed;
     private long asked;
     private volatile boolean stopped;
@@ -68,7 +68,6 @@ final class MigrationPressure implements AutoCloseable {
         this.map = new ShardMap(etcd);
         this.producer = new KafkaProducer<>(
                 ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer());
-        thread.setDaemon(true);
     }
 
     void start() {
@@ -80,8 +79,7 @@ final class MigrationPressure implements AutoCloseable {
             while (!stopped) {
                 List<ItemId> current = items.get();
                 if (!current.isEmpty()) {
-                    ItemId item = current.get(random.nextInt(current.size()));
-                    home(item).ifPresent(home -> ask(item, home));
+                    ask(current.get(random.nextInt(current.size())));
                 }
                 TimeUnit.MILLISECONDS.sleep(random.nextInt(2 * PAUSE_MILLIS));
             }
@@ -90,22 +88,14 @@ final class MigrationPressure implements AutoCloseable {
         }
     }
 
-    private Optional<Home> home(ItemId item) {
+    private void ask(ItemId item) {
         try {
-            return Optional.of(map.locate(item).home());
-        } catch (ControlPlaneException away) {
-            return Optional.empty();
-        }
-    }
-
-    private void ask(ItemId item, Home home) {
-        MigrationRequest request = request(item, home);
-        try {
+            MigrationRequest request = request(item, map.locate(item).home());
             var unused = producer.send(new ProducerRecord<>(
                     configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                     RecordKeys.ofCustomer(item.customerId()),
                     codec.encode(request)));
-        } catch (org.apache.kafka.common.errors.TimeoutException away) {
+        } catch (ControlPlaneException | org.apache.kafka.common.errors.TimeoutException away) {
             // Another one follows.
         }
     }

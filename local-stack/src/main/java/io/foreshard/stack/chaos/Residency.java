@@ -4,6 +4,7 @@ import io.foreshard.cli.Foreshard;
 import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.LocalStack;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -38,7 +39,7 @@ final class Residency implements AutoCloseable {
     private final ForbiddenPlaces places;
     private final Consumer<String> log;
     private final Map<ItemId, Violation> violations = new LinkedHashMap<>();
-    private final Thread thread = new Thread(this::run, "chaos-residency");
+    private final Thread thread = DaemonThreads.of("chaos-residency", this::run);
     private final Set<ItemId> relocated = ConcurrentHashMap.newKeySet();
     private volatile boolean enforced;
     private volatile boolean stopped;
@@ -51,7 +52,6 @@ final class Residency implements AutoCloseable {
         List<Region> regions = stack.configuration().regions();
         this.allowed = regions.get(Math.floorMod(seed, regions.size()));
         this.places = new ForbiddenPlaces(stack.configuration(), allowed);
-        thread.setDaemon(true);
     }
 
     /** Sets the policy. */

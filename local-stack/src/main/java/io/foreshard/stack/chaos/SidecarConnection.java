@@ -3,10 +3,10 @@ package io.foreshard.stack.chaos;
 import io.foreshard.core.ItemId;
 import io.foreshard.stack.chaos.Operation.Kind;
 import io.foreshard.stack.chaos.Operation.Result;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -33,16 +33,14 @@ final class SidecarConnection implements AutoCloseable {
     private final String client;
     private final int port;
     private final boolean strict;
-    private final RunClock clock;
-    private final HistoryWriter history;
+    private final History history;
     private @Nullable Jedis open;
     private long number;
 
-    SidecarConnection(String client, int port, boolean strict, RunClock clock, HistoryWriter history) {
+    SidecarConnection(String client, int port, boolean strict, History history) {
         this.client = client;
         this.port = port;
         this.strict = strict;
-        this.clock = clock;
         this.history = history;
     }
 
@@ -63,15 +61,12 @@ final class SidecarConnection implements AutoCloseable {
                 jedis -> new Value(token, jedis.append(log.key(), token) / Items.TOKEN_LENGTH));
     }
 
-    /** Whether it was absent and is set now, with a time to live; empty if neither is known. */
-    Optional<Boolean> setIfAbsent(ItemId item, String value, Duration timeToLive) {
-        SetParams parameters = new SetParams().nx().px(timeToLive.toMillis());
-        return perform(
-                        Kind.SET_IF_ABSENT,
-                        item.key(),
-                        value,
-                        jedis -> new Value(value, jedis.set(item.key(), value, parameters) == null ? 0 : 1))
-                .map(answer -> answer.version() > 0);
+    /** Sets it with a time to live unless it is there; whether that was answered. */
+    boolean setIfAbsent(ItemId item, String value) {
+        SetParams parameters = new SetParams().nx().px(Items.TIME_TO_LIVE.toMillis());
+        Function<Jedis, Value> set =
+                jedis -> new Value(value, jedis.set(item.key(), value, parameters) == null ? 0 : 1);
+        return perform(Kind.SET_IF_ABSENT, item.key(), value, set).isPresent();
     }
 
     /** Reads in the connection's mode; empty if there was no answer. */
@@ -93,14 +88,8 @@ final class SidecarConnection implements AutoCloseable {
         return Optional.ofNullable(jedis.get(key)).orElse("");
     }
 
-    /** One exchange with the sidecar. */
-    @FunctionalInterface
-    private interface Exchange {
-        Value with(Jedis jedis);
-    }
-
-    private Optional<Value> perform(Kind kind, String key, String sent, Exchange exchange) {
-        long start = clock.micros();
+    private Optional<Value> perform(Kind kind, String key, String sent, Function<Jedis, Value> exchange) {
+        long start = history.micros();
         Jedis jedis;
         try {
             jedis = connection();
@@ -110,7 +99,7 @@ final class SidecarConnection implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            Value value = exchange.with(jedis);
+            Value value = exchange.apply(jedis);
             record(kind, key, value, start, Result.OK, "");
             return Optional.of(value);
         } catch (JedisDataException e) {
@@ -135,7 +124,7 @@ final class SidecarConnection implements AutoCloseable {
 
     private void record(Kind kind, String key, Value value, long start, Result result, String error) {
         history.add(new Operation(
-                client, number, kind, key, value.last(), value.version(), start, clock.micros(), result, error));
+                client, number, kind, key, value.last(), value.version(), start, history.micros(), result, error));
     }
 
     private Jedis connection() {

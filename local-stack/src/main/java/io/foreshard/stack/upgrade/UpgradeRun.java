@@ -11,6 +11,7 @@ import io.foreshard.stack.chaos.Violation;
 import io.foreshard.stack.demo.TopicTail;
 import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,7 +55,8 @@ final class UpgradeRun {
         List<String> services = stack.services();
         List<String> sidecarsFirst = new ArrayList<>(services);
         Collections.reverse(sidecarsFirst);
-        try (CheckedLoad load = new CheckedLoad(stack, stack.runFolder().resolve("history.jsonl"), seed, progress);
+        Path history = stack.runFolder().resolve("history.jsonl");
+        try (CheckedLoad load = new CheckedLoad(stack, history, seed, progress, List.of());
                 TopicTail<MobilityScore> tail = new TopicTail<>(
                         stack.configuration(), Topic.MOBILITY_SCORES, MobilityScore.class, scores::onScore)) {
             load.start(CLIENTS, seed);
@@ -77,7 +79,7 @@ final class UpgradeRun {
         }
     }
 
-    private Savepoint stopJobs() throws InterruptedException {
+    private Savepoint stopJobs() {
         Set<ItemId> items = scores.scored();
         progress.log("flink stop");
         return new Savepoint(stack.stopJobs(), items);

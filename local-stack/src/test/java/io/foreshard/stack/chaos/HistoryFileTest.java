@@ -26,13 +26,13 @@ class HistoryFileTest {
     @Test
     void what_is_written_is_read_back_and_counted() throws IOException {
         Path file = folder.resolve("history.jsonl");
-        try (HistoryWriter history = new HistoryWriter(file)) {
+        try (History history = new History(file)) {
             history.add(WRITE);
             history.add(READ);
             assertEquals(1, history.acknowledgedWrites());
             assertEquals(0, history.answeredReads());
         }
-        assertEquals(List.of(WRITE, READ), HistoryReader.read(file));
+        assertEquals(List.of(WRITE, READ), History.read(file));
         assertEquals(
                 "{\"client\":\"c1\",\"connection\":3,\"kind\":\"incr\",\"key\":\"counter-1:value\",\"value\":\"7\","
                         + "\"version\":7,\"start\":10,\"end\":20,\"result\":\"ok\",\"error\":\"\"}",
@@ -43,7 +43,7 @@ class HistoryFileTest {
     void a_line_that_is_no_operation_is_named() throws IOException {
         Path file = folder.resolve("history.jsonl");
         Files.writeString(file, "nonsense\n");
-        IOException e = assertThrows(IOException.class, () -> HistoryReader.read(file));
+        IOException e = assertThrows(IOException.class, () -> History.read(file));
         assertTrue(String.valueOf(e.getMessage()).contains("line 1"), e.getMessage());
     }
 

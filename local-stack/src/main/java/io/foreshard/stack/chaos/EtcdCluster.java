@@ -3,8 +3,14 @@ package io.foreshard.stack.chaos;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.StackException;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -12,25 +18,60 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Fills etcd up to its quota, and makes room again as the runbook in {@code docs/operations.md} says. Thread-safe. */
-final class EtcdSpace {
+/** The members of etcd, each called by its HTTP gateway. Thread-safe. */
+final class EtcdCluster {
 
     /** Below etcd's limit of 1.5 MiB per request. */
     private static final int VALUE_BYTES = 1_000_000;
 
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PAUSE_MILLIS = 200;
     private static final String KEY = encoded("chaos/ballast".getBytes(US_ASCII));
 
-    private final EtcdGateway gateway;
+    private final HttpClient http =
+            HttpClient.newBuilder().connectTimeout(STATUS_TIMEOUT).build();
+    private final ObjectMapper json = new ObjectMapper();
+    private final List<String> names;
+    private final List<Integer> ports;
 
-    EtcdSpace(EtcdGateway gateway) {
-        this.gateway = gateway;
+    EtcdCluster(LocalStack stack) {
+        this.names = stack.names("etcd");
+        this.ports = names.stream()
+                .map(name -> stack.component(name).server().port())
+                .toList();
+    }
+
+    /** While there is none, the first member stands for it. */
+    String leader() throws InterruptedException {
+        for (int i = 0; i < names.size(); i++) {
+            if (leads(ports.get(i))) {
+                return names.get(i);
+            }
+        }
+        return names.get(0);
+    }
+
+    List<String> followers() throws InterruptedException {
+        String leader = leader();
+        return names.stream().filter(name -> !name.equals(leader)).toList();
+    }
+
+    /** One that does not answer does not lead. */
+    private boolean leads(int port) throws InterruptedException {
+        try {
+            JsonNode status = call(port, "maintenance/status", Map.of(), STATUS_TIMEOUT);
+            String leader = status.path("leader").asText();
+            return !leader.isEmpty()
+                    && leader.equals(status.at("/header/member_id").asText());
+        } catch (IOException away) {
+            return false;
+        }
     }
 
     /** Overwrites one key until etcd raises its alarm: what fills it is the history. */
-    void fill(List<Integer> ports) throws InterruptedException {
+    void fill() throws InterruptedException {
         byte[] value = new byte[VALUE_BYTES];
         new Random(1).nextBytes(value);
         Map<String, String> put = Map.of("key", KEY, "value", encoded(value));
@@ -40,8 +81,8 @@ final class EtcdSpace {
         });
     }
 
-    /** Compaction, defragmentation of each member, end of the alarm. */
-    void free(List<Integer> ports) throws InterruptedException {
+    /** Compaction, defragmentation of each member, end of the alarm: the runbook in {@code docs/operations.md}. */
+    void free() throws InterruptedException {
         int first = ports.get(0);
         repeat("etcd keeps its alarm", () -> {
             JsonNode deleted = call(first, "kv/deleterange", Map.of("key", KEY));
@@ -51,16 +92,9 @@ final class EtcdSpace {
                 call(port, "maintenance/defragment", Map.of());
             }
             for (JsonNode alarm : alarms(first)) {
-                call(
-                        first,
-                        "maintenance/alarm",
-                        Map.of(
-                                "action",
-                                "DEACTIVATE",
-                                "memberID",
-                                alarm.path("memberID").asText(),
-                                "alarm",
-                                alarm.path("alarm").asText()));
+                String member = alarm.path("memberID").asText();
+                String kind = alarm.path("alarm").asText();
+                call(first, "maintenance/alarm", Map.of("action", "DEACTIVATE", "memberID", member, "alarm", kind));
             }
             return alarms(first).isEmpty();
         });
@@ -71,7 +105,18 @@ final class EtcdSpace {
     }
 
     private JsonNode call(int port, String method, Map<String, ?> body) throws IOException, InterruptedException {
-        return gateway.call(port, method, body, TIMEOUT);
+        return call(port, method, body, TIMEOUT);
+    }
+
+    /** The answer; a refusal has a field {@code error}. */
+    private JsonNode call(int port, String method, Map<String, ?> body, Duration timeout)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/" + method))
+                .timeout(timeout)
+                .POST(HttpRequest.BodyPublishers.ofByteArray(json.writeValueAsBytes(body)))
+                .build();
+        return json.readTree(
+                http.send(request, HttpResponse.BodyHandlers.ofString()).body());
     }
 
     /** Whether it is done. */

@@ -1,0 +1,47 @@
+package io.foreshard.stack;
+
+import io.foreshard.servers.ChildProcess;
+import io.foreshard.servers.JavaProgram;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * A main class, and the JVM that a stack runs it in. Immutable.
+ *
+ * @param options of the JVM, with its heap
+ * @param classPath asked for at each start
+ * @param environment added to that of this process
+ */
+record JvmProgram(
+        String mainClass,
+        List<String> arguments,
+        List<String> options,
+        Supplier<String> classPath,
+        Map<String, String> environment) {
+
+    /** With the class path and the environment of this process. */
+    static JvmProgram of(Class<?> main, String heap, String... arguments) {
+        return new JvmProgram(
+                main.getName(), List.of(arguments), List.of("-Xmx" + heap), JavaProgram::classPath, Map.of());
+    }
+
+    ChildProcess.Spec spec(String name, Path runFolder) {
+        List<String> command = new ArrayList<>(List.of(
+                JavaProgram.path().toString(),
+                "-XX:+UseSerialGC",
+                // A dozen JVMs start together: the optimizing compiler would take what they need.
+                "-XX:TieredStopAtLevel=1",
+                "-Xshare:auto",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-Djava.awt.headless=true",
+                "-Dlog4j2.configurationFile=" + runFolder.resolve("log4j2.xml").toUri()));
+        command.addAll(options);
+        command.addAll(List.of("-cp", classPath.get(), mainClass));
+        command.addAll(arguments);
+        return ChildProcess.Spec.of(name, command, runFolder, RunFolder.log(runFolder, name))
+                .withEnvironment(environment);
+    }
+}
