@@ -1,16 +1,16 @@
 package io.foreshard.core.placement;
 
-/** Prices for one item, by region index, in mean round trips. Immutable. */
-final class AccessCosts {
+/**
+ * Prices for one item, by region index, in mean round trips. Immutable.
+ *
+ * @param moveMillis event time from the decision to move until the move has happened
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record AccessCosts(double[][] accesses, double move, long moveMillis) {
 
-    private final double[][] accesses;
-    private final double move;
-    private final long moveMillis;
-
-    private AccessCosts(double[][] accesses, double move, long moveMillis) {
-        this.accesses = accesses;
-        this.move = move;
-        this.moveMillis = moveMillis;
+    /** Prices between the regions of a table. */
+    static AccessCosts of(RegionTable regions, RegionPrices prices, long moveMillis) {
+        return new AccessCosts(regions.remoteness(prices), prices.move(), moveMillis);
     }
 
     /** Of one access, by home and the region that the access comes from. */
@@ -18,21 +18,7 @@ final class AccessCosts {
         return accesses[home][from];
     }
 
-    double move() {
-        return move;
-    }
-
-    /** Event time from the decision to move until the move has happened. */
-    long moveMillis() {
-        return moveMillis;
-    }
-
     int regions() {
         return accesses.length;
-    }
-
-    /** Prices between the regions of a table. */
-    static AccessCosts of(RegionTable regions, RemotenessTable remoteness, double move, long moveMillis) {
-        return new AccessCosts(regions.remoteness(remoteness), move, moveMillis);
     }
 }

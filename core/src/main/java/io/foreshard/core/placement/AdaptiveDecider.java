@@ -2,7 +2,6 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.AccessForecast;
 import io.foreshard.core.migration.Verdict;
 import java.time.Duration;
@@ -32,32 +31,31 @@ final class AdaptiveDecider implements PlacementDecider {
     private final PlacementSettings settings;
     private final DecisionGate gate;
     private final Population population;
-    private final RemotenessTable remoteness;
     private final BenefitEstimator benefits;
     private final RunIntake intake;
 
-    AdaptiveDecider(PlacementSettings settings, Topology topology, DecisionGate gate, Population population) {
-        this.settings = settings;
+    AdaptiveDecider(DecisionGate gate, Population population) {
+        this.settings = gate.settings();
         this.gate = gate;
         this.population = population;
-        this.remoteness = new RemotenessTable(topology);
-        this.benefits = new BenefitEstimator(remoteness.meanMillis(), settings.benefitConfidence(), population);
-        this.intake = new RunIntake(remoteness, settings.moveCostRoundTrips(), settings.leadTime(), population);
+        RegionPrices prices = new RegionPrices(gate.constraints().topology(), settings.moveCostRoundTrips());
+        this.benefits = new BenefitEstimator(prices.meanRoundTripMillis(), settings.benefitConfidence(), population);
+        this.intake = new RunIntake(prices, settings.leadTime(), population);
     }
 
     @Override
     public List<PlacementDecision> onRun(ItemPlacement item, RunObservation run, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         if (!intake.take(item, run, now.toEpochMilli())) {
             return List.of();
         }
-        item.bursts().observeRun(item, now.toEpochMilli(), now.plus(QUIET_TIME).toEpochMilli());
+        item.bursts.observeRun(item, now.toEpochMilli(), now.plus(QUIET_TIME).toEpochMilli());
         return consider(item, MoveTrigger.RUN, now);
     }
 
     @Override
     public List<PlacementDecision> onScore(ItemPlacement item, ScoreObservation score, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         if (score.homeEpoch() != item.home().epoch()) {
             return List.of();
         }
@@ -68,23 +66,23 @@ final class AdaptiveDecider implements PlacementDecider {
 
     @Override
     public List<PlacementDecision> onAnomaly(ItemPlacement item, AnomalyObservation anomaly, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         long quietUntil = anomaly.timestamp().plus(QUIET_TIME).toEpochMilli();
         double busiest = item.demand().regions().stream()
                 .mapToDouble(item.demand()::mostPerHour)
                 .max()
                 .orElse(0);
-        item.bursts().observe(anomaly, busiest, quietUntil);
+        item.bursts.observe(anomaly, busiest, quietUntil);
         return List.of();
     }
 
     @Override
     public List<PlacementDecision> onHomeChanged(ItemPlacement item, Home home, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         OptionalLong took = gate.constraints()
                 .topology()
                 .regionOf(home.partition())
-                .map(region -> item.moves().millisUnderWay(region, now.toEpochMilli()))
+                .map(region -> item.moves.millisUnderWay(region, now.toEpochMilli()))
                 .orElse(OptionalLong.empty());
         if (gate.takeHome(item, home, now)) {
             took.ifPresent(population::bookMove);
@@ -94,26 +92,26 @@ final class AdaptiveDecider implements PlacementDecider {
 
     @Override
     public List<PlacementDecision> onMigrationOutcome(ItemPlacement item, MigrationOutcome outcome, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         boolean failed = outcome.kind() != MigrationOutcome.Kind.DONE;
-        item.moves().end(failed ? now.plus(gate.cooldown(item)).toEpochMilli() : now.toEpochMilli());
+        item.moves.end(failed ? now.plus(gate.cooldown(item)).toEpochMilli() : now.toEpochMilli());
         return List.of();
     }
 
     @Override
     public List<PlacementDecision> onTick(ItemPlacement item, Instant now) {
-        advance(item, now);
+        item.virtual.advance(now.toEpochMilli());
         return consider(item, MoveTrigger.FORECAST, now);
     }
 
     @Override
     public Optional<Instant> nextTick(ItemPlacement item, Instant now) {
-        if (item.regions().usedSince(now.toEpochMilli() - ACTIVE_MILLIS) < 2) {
+        if (item.regions.usedSince(now.toEpochMilli() - ACTIVE_MILLIS) < 2) {
             return Optional.empty();
         }
         long interval = settings.tickInterval().toMillis();
         long next = (Math.floorDiv(now.toEpochMilli(), interval) + 1) * interval;
-        long wanted = Math.floorDiv(item.quietUntil(), interval) * interval;
+        long wanted = Math.floorDiv(item.quietUntil, interval) * interval;
         return Optional.of(Instant.ofEpochMilli(Math.max(next, wanted)));
     }
 
@@ -123,32 +121,27 @@ final class AdaptiveDecider implements PlacementDecider {
         return Math.min(settings.leadTime().toMillis(), expected);
     }
 
-    private static void advance(ItemPlacement item, Instant now) {
-        item.virtual().advance(now.toEpochMilli());
-    }
-
     /** Brings the virtual placements up to date and makes the item follow them. */
     private List<PlacementDecision> consider(ItemPlacement item, MoveTrigger trigger, Instant now) {
-        if (item.regions().size() < 2) {
+        if (item.regions.size() < 2) {
             return List.of();
         }
         AccessCosts prices = intake.prices(item);
         long lead = leadMillis();
         long from = now.toEpochMilli() + lead;
-        DemandOutlook outlook = new DemandOutlook(item.demand(), item.regions(), prices, from, DemandOutlook.SLOTS);
-        int planned = outlook.plan().choose(item.virtual().placeOf(Rule.PLAN));
-        int learned = learned(
-                item,
-                trigger,
-                new Situation(trigger == MoveTrigger.FORECAST, now.toEpochMilli(), outlook.plan(), prices));
-        item.virtual().wander(planned, learned, now.toEpochMilli(), prices, population);
-        boolean[] places = item.virtual().wandererPlaces();
+        DemandOutlook outlook = new DemandOutlook(item.demand(), item.regions, prices, from);
+        int planned = outlook.plan().choose(item.virtual.placeOf(Rule.PLAN));
+        Situation situation =
+                new Situation(trigger == MoveTrigger.FORECAST, now.toEpochMilli(), outlook.plan(), prices);
+        int learned = learned(item, trigger, situation);
+        item.virtual.wander(planned, learned, now.toEpochMilli(), prices, population);
+        boolean[] places = item.virtual.wandererPlaces();
         places[item.homeIndex()] = true;
-        item.quietUntil(outlook.slotStart(outlook.plan().quietSlots(places)) - lead);
-        int target = item.virtual().chosen();
+        item.quietUntil = outlook.slotStart(outlook.plan().quietSlots(places)) - lead;
+        int target = item.virtual.chosen();
         List<PlacementDecision> decisions = new ArrayList<>();
         if (target != item.homeIndex()) {
-            decisions.add(move(item, outlook, prices, target, trigger, now));
+            decisions.add(move(item, outlook, target, trigger, now));
         }
         prefetch(item, outlook, decisions, now);
         return decisions;
@@ -156,28 +149,22 @@ final class AdaptiveDecider implements PlacementDecider {
 
     /** A score adds nothing to runs and ticks. */
     private int learned(ItemPlacement item, MoveTrigger trigger, Situation situation) {
-        int place = item.virtual().placeOf(Rule.LEARNED);
+        int place = item.virtual.placeOf(Rule.LEARNED);
         boolean asked = trigger == MoveTrigger.RUN || trigger == MoveTrigger.FORECAST;
-        return asked && item.run().known() ? item.learned().decide(item, situation, place, population) : place;
+        return asked && item.run.known() ? item.learned.decide(item, situation, place, population) : place;
     }
 
     private PlacementDecision move(
-            ItemPlacement item,
-            DemandOutlook outlook,
-            AccessCosts prices,
-            int target,
-            MoveTrigger trigger,
-            Instant now) {
-        Region region = item.regions().region(target);
-        boolean there = item.run().known() && item.run().region() == target;
-        long evidence = there ? item.run().startMillis() : ItemPlacement.NEVER;
-        Optional<String> refusal = gate.refusalOfMove(item, region, now)
-                .or(() -> gate.refusalByScore(item, evidence))
-                .or(() -> gate.refusalOfBurst(item, there, now));
+            ItemPlacement item, DemandOutlook outlook, int target, MoveTrigger trigger, Instant now) {
+        Region region = item.regions.region(target);
+        boolean there = item.run.known() && item.run.region() == target;
+        Optional<String> refusal =
+                gate.refusalOfMove(item, region, now).or(() -> gate.refusalOfEvidence(item, there, now));
         if (refusal.isPresent()) {
             return new PlacementDecision.Stay(item.item(), "not to " + region + ": " + refusal.get());
         }
         int home = item.homeIndex();
+        AccessCosts prices = intake.prices(item);
         ExpectedBenefit benefit = there
                 ? benefits.ofRun(item, prices.access(home, target), prices.move())
                 : benefits.ofPlan(item, outlook, home, target, prices.move());
@@ -186,7 +173,11 @@ final class AdaptiveDecider implements PlacementDecider {
                 : Instant.ofEpochMilli(outlook.slotStart(outlook.arrivalSlot(target)));
         Instant deadline = deadline(now, arrival);
         Verdict verdict = there || benefit.lowerMillis() > 0 ? Verdict.CONFIDENT : Verdict.PROBATION;
-        begin(item, region, verdict, now, deadline);
+        if (verdict == Verdict.CONFIDENT) {
+            item.moves.beginAtOnce(region, now.toEpochMilli(), deadline.toEpochMilli());
+        } else {
+            item.moves.begin(region, deadline.toEpochMilli());
+        }
         AccessForecast forecast = item.forecast(region, now).orElse(null);
         double threshold = gate.scoreThreshold(item);
         return new PlacementDecision.Move(
@@ -198,7 +189,7 @@ final class AdaptiveDecider implements PlacementDecider {
                 !there && trigger == MoveTrigger.RUN ? MoveTrigger.FORECAST : trigger,
                 arrival,
                 deadline,
-                item.candidacy().score(),
+                item.candidacy.score(),
                 threshold,
                 forecast,
                 benefit,
@@ -208,16 +199,8 @@ final class AdaptiveDecider implements PlacementDecider {
     /** Whether the next access of the run is due now, and not when the item's hours come round again. */
     private boolean isGoingOn(ItemPlacement item, MoveTrigger trigger, Instant now) {
         return trigger == MoveTrigger.RUN
-                || now.toEpochMilli() - item.run().lastMillis()
+                || now.toEpochMilli() - item.run.lastMillis()
                         < settings.leadTime().toMillis();
-    }
-
-    private static void begin(ItemPlacement item, Region region, Verdict verdict, Instant now, Instant deadline) {
-        if (verdict == Verdict.CONFIDENT) {
-            item.moves().beginAtOnce(region, now.toEpochMilli(), deadline.toEpochMilli());
-        } else {
-            item.moves().begin(region, deadline.toEpochMilli());
-        }
     }
 
     private Instant deadline(Instant now, @Nullable Instant arrival) {
@@ -225,10 +208,10 @@ final class AdaptiveDecider implements PlacementDecider {
     }
 
     private String reason(ItemPlacement item, int target, @Nullable Instant arrival) {
-        Rule leader = item.virtual().leader(population);
+        Rule leader = item.virtual.leader(population);
         String why = arrival == null
-                ? "a run of " + item.run().length() + " from " + item.regions().region(target)
-                : "accesses from " + item.regions().region(target) + " are expected at " + arrival;
+                ? "a run of " + item.run.length() + " from " + item.regions.region(target)
+                : "accesses from " + item.regions.region(target) + " are expected at " + arrival;
         return why + "; rule " + leader + " leads";
     }
 
@@ -238,23 +221,23 @@ final class AdaptiveDecider implements PlacementDecider {
                 ? ""
                 : "; in 24 h " + Numbers.interval(forecast.mean(), forecast.lower(), forecast.upper())
                         + " accesses from there";
-        return accesses + "; score " + Numbers.format(item.candidacy().score()) + " (threshold "
+        return accesses + "; score " + Numbers.format(item.candidacy.score()) + " (threshold "
                 + Numbers.format(threshold) + "); benefit "
                 + Numbers.interval(benefit.meanMillis(), benefit.lowerMillis(), benefit.upperMillis()) + " ms";
     }
 
     /** Hints the region that is the likeliest to ask before the copy expires, is not the home nor about to be, and is not in use already. */
     private void prefetch(ItemPlacement item, DemandOutlook outlook, List<PlacementDecision> decisions, Instant now) {
-        long from = outlook.startMillis();
+        long from = outlook.slotStart(0);
         long until = from + settings.prefetchTimeToLive().toMillis();
         int best = -1;
         double most = 0;
-        for (int region = 0; region < item.regions().size(); region++) {
-            Region there = item.regions().region(region);
+        for (int region = 0; region < item.regions.size(); region++) {
+            Region there = item.regions.region(region);
             double expected = item.demand().between(there, from, until);
             boolean away = region != item.homeIndex()
-                    && item.moves().millisUnderWay(there, now.toEpochMilli()).isEmpty()
-                    && !(item.run().known() && item.run().region() == region);
+                    && item.moves.millisUnderWay(there, now.toEpochMilli()).isEmpty()
+                    && !(item.run.known() && item.run.region() == region);
             if (away && expected > most) {
                 best = region;
                 most = expected;
@@ -264,13 +247,13 @@ final class AdaptiveDecider implements PlacementDecider {
             return;
         }
         double probability = 1 - Math.exp(-most);
-        Region region = item.regions().region(best);
+        Region region = item.regions.region(best);
         long nowMillis = now.toEpochMilli();
         boolean wanted = probability >= HINTED_PROBABILITY
-                && !item.moves().hinted(region, nowMillis)
-                && gate.refusalOfPrefetch(item, region, now).isEmpty();
+                && !item.moves.hinted(region, nowMillis)
+                && gate.allowsPrefetch(item, region, now);
         if (wanted) {
-            item.moves().hint(region, until);
+            item.moves.hint(region, until);
             decisions.add(new PlacementDecision.Prefetch(
                     item.item(),
                     region,

@@ -25,12 +25,11 @@ final class BenefitEstimator {
 
     /** Benefit of following a run of this length to its region. */
     ExpectedBenefit ofRun(ItemPlacement item, double accessCost, double moveCost) {
-        boolean home = item.run().region() == item.virtual().home();
-        long length = item.run().length();
-        DwellTable dwell = item.dwell();
-        DwellTable all = population.dwell();
-        double trusted =
-                accessCost * population.trust(item.regions().region(item.run().region()));
+        boolean home = item.run.region() == item.virtual.home();
+        long length = item.run.length();
+        DwellTable dwell = item.dwell;
+        DwellTable all = population.dwell;
+        double trusted = accessCost * population.trust(item.regions.region(item.run.region()));
         double mean = dwell.meanRemaining(home, length, all);
         double least = dwell.remaining(home, length, confidence, all);
         double most = dwell.remaining(home, length, 1 - confidence, all);
@@ -45,13 +44,13 @@ final class BenefitEstimator {
         ExpectedDemand demand = item.demand();
         int stay = outlook.plan().stay(target);
         double planned = outlook.plan().costOfBeing(home, stay) - outlook.plan().costOfBeing(target, stay);
-        double saved = planned * population.trust(item.regions().region(target));
+        double saved = planned * population.trust(item.regions.region(target));
         double there = outlook.expected(target, stay);
         double here = outlook.expected(home, stay);
         double count = there + here;
         double deviation = Math.sqrt(count
-                + there * there * demand.uncertainty(item.regions().region(target))
-                + here * here * demand.uncertainty(item.regions().region(home)));
+                + there * there * demand.uncertainty(item.regions.region(target))
+                + here * here * demand.uncertainty(item.regions.region(home)));
         double mean = saved - moveCost;
         double spread = count > 0 ? quantile * deviation * Math.abs(saved) / count : 0;
         return benefit(mean, mean - spread, mean + spread);

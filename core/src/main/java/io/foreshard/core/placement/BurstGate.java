@@ -24,30 +24,30 @@ final class BurstGate {
     private static final double HARDLY_KNOWN = 0.05;
     private static final double HOUR_MILLIS = 3_600_000;
 
-    private @Nullable String region;
+    private @Nullable Region region;
     private long quietUntil = ItemPlacement.NEVER;
 
     /** Whether the item's present run looks like a burst so far. */
     static boolean isBurst(ItemPlacement item, long nowMillis) {
-        RunProgress run = item.run();
-        double before = item.virtual().visits(run.region()) - run.length();
-        if (run.length() < JUDGED_FROM || before > HARDLY_KNOWN * item.virtual().visits()) {
+        RunProgress run = item.run;
+        double before = item.virtual.visits(run.region()) - run.length();
+        if (run.length() < JUDGED_FROM || before > HARDLY_KNOWN * item.virtual.visits()) {
             return false;
         }
         double hours = Math.max(MIN_HOURS, (nowMillis - run.startMillis()) / HOUR_MILLIS);
         double busiest = 0;
-        for (int region = 0; region < item.regions().size(); region++) {
+        for (int region = 0; region < item.regions.size(); region++) {
             busiest = region == run.region()
                     ? busiest
-                    : Math.max(busiest, item.demand().mostPerHour(item.regions().region(region)));
+                    : Math.max(busiest, item.demand().mostPerHour(item.regions.region(region)));
         }
         return run.length() / hours > Math.max(MIN_ACCESSES, TIMES_BUSIEST_HOUR * busiest);
     }
 
     /** Closes the gate if so many accesses of the present run look like a burst that the next ones will, too. */
     void observeRun(ItemPlacement item, long nowMillis, long quietUntilMillis) {
-        if (item.run().length() >= MIN_ACCESSES && isBurst(item, nowMillis)) {
-            close(item.regions().region(item.run().region()), quietUntilMillis);
+        if (item.run.length() >= MIN_ACCESSES && isBurst(item, nowMillis)) {
+            close(item.regions.region(item.run.region()), quietUntilMillis);
         }
     }
 
@@ -64,23 +64,21 @@ final class BurstGate {
     }
 
     void close(Region towards, long quietUntilMillis) {
-        region = towards.name();
+        region = towards;
         quietUntil = quietUntilMillis;
     }
 
     boolean closed(Region towards, long nowMillis) {
-        return towards.name().equals(region) && nowMillis < quietUntil;
+        return towards.equals(region) && nowMillis < quietUntil;
     }
 
     void writeTo(DataOutput out) throws IOException {
-        ItemPlacement.writeOptional(out, region);
+        StateBytes.writeOptional(out, region);
         out.writeLong(quietUntil);
     }
 
-    static BurstGate readFrom(DataInput in) throws IOException {
-        BurstGate gate = new BurstGate();
-        gate.region = ItemPlacement.readOptional(in);
-        gate.quietUntil = in.readLong();
-        return gate;
+    void readFrom(DataInput in) throws IOException {
+        region = StateBytes.readOptional(in);
+        quietUntil = in.readLong();
     }
 }

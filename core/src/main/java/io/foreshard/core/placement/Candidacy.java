@@ -36,11 +36,9 @@ final class Candidacy {
         out.writeBoolean(candidate);
     }
 
-    static Candidacy readFrom(DataInput in) throws IOException {
-        Candidacy candidacy = new Candidacy();
-        candidacy.scoredUntil = in.readLong();
-        candidacy.score = in.readDouble();
-        candidacy.candidate = in.readBoolean();
-        return candidacy;
+    void readFrom(DataInput in) throws IOException {
+        scoredUntil = in.readLong();
+        score = in.readDouble();
+        candidate = in.readBoolean();
     }
 }

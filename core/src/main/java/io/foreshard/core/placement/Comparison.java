@@ -3,6 +3,7 @@ package io.foreshard.core.placement;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A move and its omission, both played on virtually until the item would be in the same place again: what they differ by is
@@ -10,19 +11,18 @@ import java.io.IOException;
  */
 final class Comparison {
 
-    private final boolean atTick;
+    /** Whether the move was considered between accesses. */
+    final boolean atTick;
+
+    /** What was known when the move was considered. */
+    final float[] inputs;
+
     private final long sinceMillis;
-    private final float[] inputs;
     private int moved;
     private int stayed;
     private double difference;
 
-    /**
-     * Begins one.
-     *
-     * @param atTick whether the move was considered between accesses
-     * @param sinceMillis event time at which it was considered
-     */
+    /** @param sinceMillis event time at which the move was considered */
     Comparison(boolean atTick, long sinceMillis, float[] inputs, int moved, int stayed, double difference) {
         this.atTick = atTick;
         this.sinceMillis = sinceMillis;
@@ -30,15 +30,6 @@ final class Comparison {
         this.moved = moved;
         this.stayed = stayed;
         this.difference = difference;
-    }
-
-    boolean atTick() {
-        return atTick;
-    }
-
-    /** What was known when the move was considered. */
-    float[] inputs() {
-        return inputs;
     }
 
     /** Whether both are in the same place. */
@@ -57,19 +48,14 @@ final class Comparison {
         stayed = stayed == region ? replacement : stayed;
     }
 
-    /** Both follow the same policy. */
-    void follow(Policy policy, double moveCost) {
-        int movedNext = policy.next(moved);
-        int stayedNext = policy.next(stayed);
+    /** Both follow the same policy: where it would have the item, depending on where it is. */
+    void follow(IntUnaryOperator policy, double moveCost) {
+        int movedNext = policy.applyAsInt(moved);
+        int stayedNext = policy.applyAsInt(stayed);
         difference += movedNext == moved ? 0 : moveCost;
         difference -= stayedNext == stayed ? 0 : moveCost;
         moved = movedNext;
         stayed = stayedNext;
-    }
-
-    /** Where a policy would have the item, depending on where it is. */
-    interface Policy {
-        int next(int place);
     }
 
     /**
@@ -111,9 +97,7 @@ final class Comparison {
         out.writeByte(moved);
         out.writeByte(stayed);
         out.writeDouble(difference);
-        for (float input : inputs) {
-            out.writeFloat(input);
-        }
+        StateBytes.write(out, inputs);
     }
 
     static Comparison readFrom(DataInput in) throws IOException {
@@ -122,10 +106,7 @@ final class Comparison {
         int moved = in.readUnsignedByte();
         int stayed = in.readUnsignedByte();
         double difference = in.readDouble();
-        float[] inputs = new float[MoveInputs.COUNT];
-        for (int i = 0; i < inputs.length; i++) {
-            inputs[i] = in.readFloat();
-        }
+        float[] inputs = StateBytes.read(in, new float[MoveInputs.COUNT]);
         return new Comparison(atTick, sinceMillis, inputs, moved, stayed, difference);
     }
 }

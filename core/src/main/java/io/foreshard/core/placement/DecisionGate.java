@@ -7,26 +7,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Everything that can hold a move or a prefetch back although the rules want it. */
-final class DecisionGate {
+record DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
 
     /** Mobility score below which an item stops being a candidate, unless the threshold to become one is lower. */
     private static final double SCORE_LOW = 0.05;
-
-    private final PlacementSettings settings;
-    private final PlacementConstraints constraints;
-
-    DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
-        this.settings = settings;
-        this.constraints = constraints;
-    }
-
-    PlacementSettings settings() {
-        return settings;
-    }
-
-    PlacementConstraints constraints() {
-        return constraints;
-    }
 
     /** Why the item may not move there now, or empty if it may. Pins, residency and capacity; cooldown; bursts. */
     Optional<String> refusalOfMove(ItemPlacement item, Region target, Instant now) {
@@ -35,66 +19,49 @@ final class DecisionGate {
             return refusal;
         }
         long nowMillis = now.toEpochMilli();
-        Optional<Region> pending = item.moves().pendingTarget(nowMillis);
+        Optional<Region> pending = item.moves.pendingTarget(nowMillis);
         if (pending.isPresent()) {
             return Optional.of("a move to " + pending.get() + " is under way");
         }
-        if (item.moves().cooling(nowMillis)) {
-            return Optional.of("the item cools down until "
-                    + Instant.ofEpochMilli(item.moves().coolUntil()));
+        if (nowMillis < item.moves.coolUntil()) {
+            return Optional.of("the item cools down until " + Instant.ofEpochMilli(item.moves.coolUntil()));
         }
-        if (item.bursts().closed(target, nowMillis)) {
+        if (item.bursts.closed(target, nowMillis)) {
             return Optional.of("a suspicious burst of accesses came from " + target);
         }
         return Optional.empty();
     }
 
-    /** Why the score forbids a move on evidence that began at the given time, or empty if it does not. */
-    Optional<String> refusalByScore(ItemPlacement item, long evidenceMillis) {
-        return item.candidacy().admits(evidenceMillis)
-                ? Optional.empty()
-                : Optional.of(
-                        "mobility score " + Numbers.format(item.candidacy().score()) + " is below the threshold");
-    }
-
-    /** Why the item must not follow the present run, or empty if it may. */
-    Optional<String> refusalOfBurst(ItemPlacement item, boolean follows, Instant now) {
-        return follows && BurstGate.isBurst(item, now.toEpochMilli())
+    /** Why the score or a burst forbids a move, which follows the present run or else the forecast; empty if neither does. */
+    Optional<String> refusalOfEvidence(ItemPlacement item, boolean followsRun, Instant now) {
+        if (!item.candidacy.admits(followsRun ? item.run.startMillis() : ItemPlacement.NEVER)) {
+            return Optional.of("mobility score " + Numbers.format(item.candidacy.score()) + " is below the threshold");
+        }
+        return followsRun && BurstGate.isBurst(item, now.toEpochMilli())
                 ? Optional.of("accesses come faster than ever before, from a region that hardly used the item")
                 : Optional.empty();
     }
 
-    /** Why the item may not be prefetched there, or empty if it may. */
-    Optional<String> refusalOfPrefetch(ItemPlacement item, Region region, Instant now) {
-        if (item.bursts().closed(region, now.toEpochMilli())) {
-            return Optional.of("a suspicious burst of accesses came from " + region);
-        }
-        return constraints.refusalOfPrefetch(item.item(), region);
+    boolean allowsPrefetch(ItemPlacement item, Region region, Instant now) {
+        return !item.bursts.closed(region, now.toEpochMilli())
+                && constraints.refusalOfPrefetch(item.item(), region).isEmpty();
     }
 
     /** Takes the score in, with the threshold that counts for this item. */
     void score(ItemPlacement item, ScoreObservation score) {
         double high = scoreThreshold(item);
         double low = Math.min(high, SCORE_LOW);
-        item.candidacy().update(score.windowEnd().toEpochMilli(), score.score(), high, low);
+        item.candidacy.update(score.windowEnd().toEpochMilli(), score.score(), high, low);
     }
 
     /** The mobility score from which on this item may move. */
     double scoreThreshold(ItemPlacement item) {
-        return constraints
-                .policies()
-                .of(item.item())
-                .flatMap(policy -> Optional.ofNullable(policy.scoreThresholdOrNull()))
-                .orElse(settings.scoreHigh());
+        return policyOf(item).map(OperatorPolicy::scoreThresholdOrNull).orElse(settings.scoreHigh());
     }
 
     /** The cooldown that counts for this item. */
     Duration cooldown(ItemPlacement item) {
-        return constraints
-                .policies()
-                .of(item.item())
-                .flatMap(policy -> Optional.ofNullable(policy.cooldownOrNull()))
-                .orElse(settings.cooldown());
+        return policyOf(item).map(OperatorPolicy::cooldownOrNull).orElse(settings.cooldown());
     }
 
     /**
@@ -108,7 +75,11 @@ final class DecisionGate {
             return false;
         }
         item.moveHome(home, region.get(), now.toEpochMilli());
-        item.moves().end(now.plus(cooldown(item)).toEpochMilli());
+        item.moves.end(now.plus(cooldown(item)).toEpochMilli());
         return true;
+    }
+
+    private Optional<OperatorPolicy> policyOf(ItemPlacement item) {
+        return constraints.policies().of(item.item());
     }
 }

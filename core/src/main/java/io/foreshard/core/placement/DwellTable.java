@@ -3,6 +3,7 @@ package io.foreshard.core.placement;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import org.apache.commons.math3.stat.StatUtils;
 
 /**
  * How long runs last: finished runs by length, apart for runs from the region that an item is mostly asked for from and for
@@ -35,7 +36,7 @@ final class DwellTable {
      */
     double remaining(boolean home, long length, double probability, DwellTable population) {
         double[] weights = weights(home, length, population);
-        double total = sum(weights);
+        double total = StatUtils.sum(weights);
         double tail = 0;
         for (int i = EDGES.length - 1; i >= 0 && total > 0; i--) {
             tail += weights[i];
@@ -49,7 +50,7 @@ final class DwellTable {
     /** Mean of the accesses still to come in a run of this length. */
     double meanRemaining(boolean home, long length, DwellTable population) {
         double[] weights = weights(home, length, population);
-        double total = sum(weights);
+        double total = StatUtils.sum(weights);
         double sum = 0;
         for (int i = 0; i < EDGES.length; i++) {
             double middle = i + 1 < EDGES.length ? (EDGES[i] + EDGES[i + 1] - 1) / 2.0 : EDGES[i] * 1.5;
@@ -73,14 +74,6 @@ final class DwellTable {
         return weights;
     }
 
-    private static double sum(double[] values) {
-        double sum = 0;
-        for (double value : values) {
-            sum += value;
-        }
-        return sum;
-    }
-
     private static int bucket(long length) {
         int bucket = 0;
         while (bucket + 1 < EDGES.length && EDGES[bucket + 1] <= length) {
@@ -99,19 +92,13 @@ final class DwellTable {
 
     void writeTo(DataOutput out) throws IOException {
         for (float[] row : ended) {
-            for (float value : row) {
-                out.writeFloat(value);
-            }
+            StateBytes.write(out, row);
         }
     }
 
-    static DwellTable readFrom(DataInput in) throws IOException {
-        DwellTable table = new DwellTable();
-        for (float[] row : table.ended) {
-            for (int i = 0; i < row.length; i++) {
-                row[i] = in.readFloat();
-            }
+    void readFrom(DataInput in) throws IOException {
+        for (float[] row : ended) {
+            StateBytes.read(in, row);
         }
-        return table;
     }
 }

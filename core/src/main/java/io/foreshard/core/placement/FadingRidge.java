@@ -115,9 +115,7 @@ final class FadingRidge {
         for (int i = 0; i < weights.length; i++) {
             out.writeDouble(weights[i]);
             out.writeDouble(products[i]);
-            for (double moment : moments[i]) {
-                out.writeDouble(moment);
-            }
+            StateBytes.write(out, moments[i]);
         }
     }
 
@@ -128,9 +126,7 @@ final class FadingRidge {
         for (int i = 0; i < weights.length; i++) {
             weights[i] = in.readDouble();
             products[i] = in.readDouble();
-            for (int j = 0; j <= i; j++) {
-                moments[i][j] = in.readDouble();
-            }
+            StateBytes.read(in, moments[i]);
         }
     }
 }

@@ -8,13 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Moves after every remote access, within the constraints alone: what others do, to compare with. */
-final class FollowLastDecider implements PlacementDecider {
-
-    private final DecisionGate gate;
-
-    FollowLastDecider(DecisionGate gate) {
-        this.gate = gate;
-    }
+record FollowLastDecider(DecisionGate gate) implements PlacementDecider {
 
     @Override
     public List<PlacementDecision> onRun(ItemPlacement item, RunObservation run, Instant now) {
@@ -31,7 +25,7 @@ final class FollowLastDecider implements PlacementDecider {
             return List.of();
         }
         Instant deadline = now.plus(gate.settings().requestDeadline());
-        item.moves().begin(target, deadline.toEpochMilli());
+        item.moves.begin(target, deadline.toEpochMilli());
         return List.of(new PlacementDecision.Move(
                 item.item(),
                 item.home(),
@@ -41,7 +35,7 @@ final class FollowLastDecider implements PlacementDecider {
                 MoveTrigger.RUN,
                 null,
                 deadline,
-                item.candidacy().score(),
+                item.candidacy.score(),
                 0,
                 null,
                 ExpectedBenefit.NONE,
@@ -69,7 +63,7 @@ final class FollowLastDecider implements PlacementDecider {
 
     @Override
     public List<PlacementDecision> onMigrationOutcome(ItemPlacement item, MigrationOutcome outcome, Instant now) {
-        item.moves().end(now.toEpochMilli());
+        item.moves.end(now.toEpochMilli());
         return List.of();
     }
 

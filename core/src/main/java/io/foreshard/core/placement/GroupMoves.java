@@ -37,7 +37,7 @@ public final class GroupMoves {
                 .toList();
         for (ItemPlacement item : ordered) {
             if (gate.refusalOfMove(item, leader.target(), now).isEmpty()) {
-                item.moves().begin(leader.target(), leader.deadline().toEpochMilli());
+                item.moves.begin(leader.target(), leader.deadline().toEpochMilli());
                 moves.add(follow(leader, item, now));
             }
         }
@@ -54,7 +54,7 @@ public final class GroupMoves {
                 leader.trigger(),
                 leader.predictedArrivalOrNull(),
                 leader.deadline(),
-                item.candidacy().score(),
+                item.candidacy.score(),
                 gate.scoreThreshold(item),
                 item.forecast(leader.target(), now).orElse(null),
                 leader.benefit(),

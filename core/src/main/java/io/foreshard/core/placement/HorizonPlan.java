@@ -1,5 +1,7 @@
 package io.foreshard.core.placement;
 
+import org.apache.commons.math3.stat.StatUtils;
+
 /**
  * The cheapest way to be placed over the coming hours, given the expected accesses in each slot: backward dynamic
  * programming over (slot, home). Costs in mean round trips. Immutable once made.
@@ -98,11 +100,7 @@ final class HorizonPlan {
 
     /** Expected cost of being at one place for the first slots. */
     double costOfBeing(int home, int firstSlots) {
-        double sum = 0;
-        for (int slot = 0; slot < firstSlots; slot++) {
-            sum += slotCosts[home * slots + slot];
-        }
-        return sum;
+        return StatUtils.sum(slotCosts, home * slots, firstSlots);
     }
 
     private double[] slotCosts(double[] demand, AccessCosts prices) {

@@ -6,17 +6,11 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.AccessForecast;
 import io.foreshard.core.forecast.ExpectedDemand;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
-import java.io.DataInputStream;
 import java.io.DataOutput;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the planner remembers of one item. Changed by {@link PlacementDecider} only; written and read as versioned bytes,
@@ -39,58 +33,31 @@ public final class ItemPlacement {
     private final ItemId item;
     private Home home;
     private Region homeRegion;
-    private final RegionTable regions;
     private ExpectedDemand demand = ExpectedDemand.NONE;
-    private final VirtualPlacements virtual;
-    private final RunProgress run;
-    private final Candidacy candidacy;
-    private final MoveState moves;
-    private final BurstGate bursts;
-    private final DwellTable dwell;
-    private final LearnedRule learned;
-    private long quietUntil;
 
-    private ItemPlacement(
-            ItemId item,
-            Home home,
-            Region homeRegion,
-            RegionTable regions,
-            VirtualPlacements virtual,
-            RunProgress run,
-            Candidacy candidacy,
-            MoveState moves,
-            BurstGate bursts,
-            DwellTable dwell,
-            LearnedRule learned) {
+    final RegionTable regions = new RegionTable();
+    final VirtualPlacements virtual = new VirtualPlacements(0);
+    final RunProgress run = new RunProgress();
+    final Candidacy candidacy = new Candidacy();
+    final MoveState moves = new MoveState();
+    final BurstGate bursts = new BurstGate();
+    final DwellTable dwell = new DwellTable();
+    final LearnedRule learned = new LearnedRule();
+
+    /** Event time until which only a new record can make a move worth its price. */
+    long quietUntil;
+
+    private ItemPlacement(ItemId item, Home home, Region homeRegion) {
         this.item = item;
         this.home = home;
         this.homeRegion = homeRegion;
-        this.regions = regions;
-        this.virtual = virtual;
-        this.run = run;
-        this.candidacy = candidacy;
-        this.moves = moves;
-        this.bursts = bursts;
-        this.dwell = dwell;
-        this.learned = learned;
     }
 
     /** The state of an item of which nothing is known but its home. */
     public static ItemPlacement create(ItemId item, Home home, Region homeRegion, Instant now) {
-        RegionTable regions = new RegionTable();
-        regions.put(0, homeRegion, now.toEpochMilli());
-        return new ItemPlacement(
-                item,
-                home,
-                homeRegion,
-                regions,
-                new VirtualPlacements(0),
-                new RunProgress(),
-                new Candidacy(),
-                new MoveState(),
-                new BurstGate(),
-                new DwellTable(),
-                new LearnedRule());
+        ItemPlacement placement = new ItemPlacement(item, home, homeRegion);
+        placement.regions.put(0, homeRegion, now.toEpochMilli());
+        return placement;
     }
 
     public ItemId item() {
@@ -121,10 +88,6 @@ public final class ItemPlacement {
         moves.withdrawHint();
     }
 
-    RegionTable regions() {
-        return regions;
-    }
-
     /** The latest forecast that came with a score. */
     public ExpectedDemand demand() {
         return demand;
@@ -137,43 +100,6 @@ public final class ItemPlacement {
 
     void expect(ExpectedDemand forecast) {
         demand = forecast;
-    }
-
-    VirtualPlacements virtual() {
-        return virtual;
-    }
-
-    RunProgress run() {
-        return run;
-    }
-
-    Candidacy candidacy() {
-        return candidacy;
-    }
-
-    MoveState moves() {
-        return moves;
-    }
-
-    BurstGate bursts() {
-        return bursts;
-    }
-
-    DwellTable dwell() {
-        return dwell;
-    }
-
-    LearnedRule learned() {
-        return learned;
-    }
-
-    /** Event time until which only a new record can make a move worth its price. */
-    long quietUntil() {
-        return quietUntil;
-    }
-
-    void quietUntil(long millis) {
-        quietUntil = millis;
     }
 
     /** The index of the home's region. */
@@ -201,14 +127,7 @@ public final class ItemPlacement {
     }
 
     public byte[] toBytes() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(2048);
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return bytes.toByteArray();
+        return StateBytes.pack(VERSION, this::writeTo);
     }
 
     private void writeTo(DataOutput out) throws IOException {
@@ -231,49 +150,24 @@ public final class ItemPlacement {
 
     /** @throws IllegalArgumentException if the bytes are cut off or of an unknown version */
     public static ItemPlacement fromBytes(byte[] bytes) {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            int version = in.readUnsignedByte();
-            if (version != VERSION && version != WITH_PROFILE) {
-                throw new IllegalArgumentException("item placement of version " + version + ": expected " + VERSION);
-            }
-            ItemPlacement placement = readFrom(in, version);
-            placement.quietUntil = in.readLong();
-            return placement;
-        } catch (IOException e) {
-            throw new IllegalArgumentException("item placement of " + bytes.length + " bytes is cut off", e);
-        }
+        return StateBytes.unpack(bytes, "item placement", WITH_PROFILE, VERSION, ItemPlacement::readFrom);
     }
 
     private static ItemPlacement readFrom(DataInput in, int version) throws IOException {
         ItemId item = new ItemId(in.readUTF(), in.readUTF());
         Home home = new Home(new PartitionId(in.readUTF()), in.readLong());
-        Region homeRegion = new Region(in.readUTF());
-        RegionTable regions = RegionTable.readFrom(in);
-        ExpectedDemand demand = version == WITH_PROFILE ? StoredProfile.read(in, regions) : ExpectedDemand.readFrom(in);
-        ItemPlacement placement = new ItemPlacement(
-                item,
-                home,
-                homeRegion,
-                regions,
-                VirtualPlacements.readFrom(in),
-                RunProgress.readFrom(in),
-                Candidacy.readFrom(in),
-                MoveState.readFrom(in),
-                BurstGate.readFrom(in),
-                DwellTable.readFrom(in),
-                LearnedRule.readFrom(in));
-        placement.expect(demand);
+        ItemPlacement placement = new ItemPlacement(item, home, new Region(in.readUTF()));
+        placement.regions.readFrom(in);
+        placement.demand =
+                version == WITH_PROFILE ? StoredProfile.read(in, placement.regions) : ExpectedDemand.readFrom(in);
+        placement.virtual.readFrom(in);
+        placement.run.readFrom(in);
+        placement.candidacy.readFrom(in);
+        placement.moves.readFrom(in);
+        placement.bursts.readFrom(in);
+        placement.dwell.readFrom(in);
+        placement.learned.readFrom(in);
+        placement.quietUntil = in.readLong();
         return placement;
-    }
-
-    static void writeOptional(DataOutput out, @Nullable String text) throws IOException {
-        out.writeBoolean(text != null);
-        if (text != null) {
-            out.writeUTF(text);
-        }
-    }
-
-    static @Nullable String readOptional(DataInput in) throws IOException {
-        return in.readBoolean() ? in.readUTF() : null;
     }
 }

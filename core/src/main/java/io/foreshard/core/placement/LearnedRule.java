@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * {@link Rule#LEARNED} for one item: moves when that has been cheaper than staying, for this and all other items, in situations like
  * this one. Each move that is considered, made or not, is played on virtually beside its omission, both under this very rule,
- * until they meet ({@link Comparison}); the difference teaches the population's {@link MovePrices}. This is policy iteration with
+ * until they meet ({@link Comparison}); the difference teaches {@link Population#movePrices}. This is policy iteration with
  * rollouts (Bertsekas, Tsitsiklis and Wu 1997), online and from what happened anyway. Not thread-safe.
  */
 final class LearnedRule {
@@ -29,22 +29,10 @@ final class LearnedRule {
     private static final double TICK_FADE = 0.95;
     private static final double TICK_PRIOR = 2;
 
-    private final RunHistory history;
+    final RunHistory history = new RunHistory();
     private final List<Comparison> comparisons = new ArrayList<>();
     private double tickCosts;
     private double ticks;
-
-    LearnedRule() {
-        this(new RunHistory());
-    }
-
-    private LearnedRule(RunHistory history) {
-        this.history = history;
-    }
-
-    RunHistory history() {
-        return history;
-    }
 
     /** The index gets another region. */
     void forget(int region, int replacement) {
@@ -64,8 +52,10 @@ final class LearnedRule {
         for (Iterator<Comparison> each = comparisons.iterator(); each.hasNext(); ) {
             Comparison comparison = each.next();
             if (comparison.isOver()) {
-                population.movePrices(comparison.atTick()).learn(comparison.inputs(), comparison.difference());
-                if (comparison.atTick()) {
+                population
+                        .movePrices(comparison.atTick)
+                        .add(MoveFeatures.of(comparison.inputs), comparison.difference());
+                if (comparison.atTick) {
                     ticks = ticks * TICK_FADE + 1;
                     tickCosts = tickCosts * TICK_FADE + comparison.difference();
                 }
@@ -76,16 +66,17 @@ final class LearnedRule {
 
     /** Where to be, given where it is; opens comparisons. */
     int decide(ItemPlacement item, Situation now, int place, Population population) {
-        if (now.tick() && item.virtual().visits() < MIN_ACCESSES_FOR_TICKS) {
+        if (now.tick() && item.virtual.visits() < MIN_ACCESSES_FOR_TICKS) {
             return place;
         }
         Choice choice = new Choice(item, now, population);
-        comparisons.forEach(comparison -> comparison.follow(choice, now.prices().move()));
+        comparisons.forEach(
+                comparison -> comparison.follow(choice::next, now.prices().move()));
         learn(population);
         open(choice, place);
         if (!now.tick()) {
             open(choice, history.lastOr(place));
-            open(choice, item.virtual().home());
+            open(choice, item.virtual.home());
         }
         return choice.next(place);
     }
@@ -95,39 +86,34 @@ final class LearnedRule {
             return;
         }
         float[] inputs = choice.inputs(place);
-        if (comparisons.stream().noneMatch(comparison -> comparison.inputs() == inputs)) {
-            comparisons.add(new Comparison(
-                    choice.now.tick(),
-                    choice.now.millis(),
-                    inputs,
-                    choice.target,
-                    place,
-                    choice.now.prices().move()));
+        if (comparisons.stream().noneMatch(comparison -> comparison.inputs == inputs)) {
+            Situation now = choice.now;
+            double price = now.prices().move();
+            comparisons.add(new Comparison(now.tick(), now.millis(), inputs, choice.target, place, price));
         }
     }
 
     /** One decision for every place that the item may virtually be in: to go where it is asked for, between accesses where the plan wants it. */
-    private final class Choice implements Comparison.Policy {
+    private final class Choice {
 
         private static final int UNDECIDED = -1;
 
         private final ItemPlacement item;
         private final Situation now;
         private final int target;
-        private final MovePrices prices;
+        private final FadingRidge prices;
         private final float[][] inputs = new float[RegionTable.CAPACITY][];
         private final int[] next = new int[RegionTable.CAPACITY];
 
         Choice(ItemPlacement item, Situation now, Population population) {
             this.item = item;
             this.now = now;
-            this.target = now.tick() ? now.plan().cheapest() : item.run().region();
+            this.target = now.tick() ? now.plan().cheapest() : item.run.region();
             this.prices = population.movePrices(now.tick());
             Arrays.fill(next, UNDECIDED);
         }
 
-        @Override
-        public int next(int place) {
+        int next(int place) {
             if (next[place] == UNDECIDED) {
                 next[place] = isTaught() ? cheapest(place) : untaught(place);
             }
@@ -139,13 +125,13 @@ final class LearnedRule {
         }
 
         private int untaught(int place) {
-            return now.tick() ? place : item.virtual().placeOf(Rule.WORK_FUNCTION);
+            return now.tick() ? place : item.virtual.placeOf(Rule.WORK_FUNCTION);
         }
 
         private int cheapest(int place) {
             double least = (now.tick() ? WORTHWHILE_AT_TICKS : WORTHWHILE)
                     * now.prices().move();
-            return isOpen(place) && prices.predict(inputs(place)) < -least ? target : place;
+            return isOpen(place) && prices.predict(MoveFeatures.of(inputs(place))) < -least ? target : place;
         }
 
         /** Whether to consider a move: not if it is clearly too early by the plan. */
@@ -171,14 +157,12 @@ final class LearnedRule {
         }
     }
 
-    static LearnedRule readFrom(DataInput in) throws IOException {
-        LearnedRule rule = new LearnedRule(RunHistory.readFrom(in));
-        rule.tickCosts = in.readDouble();
-        rule.ticks = in.readDouble();
-        int comparisons = in.readUnsignedByte();
-        for (int i = 0; i < comparisons; i++) {
-            rule.comparisons.add(Comparison.readFrom(in));
+    void readFrom(DataInput in) throws IOException {
+        history.readFrom(in);
+        tickCosts = in.readDouble();
+        ticks = in.readDouble();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            comparisons.add(Comparison.readFrom(in));
         }
-        return rule;
     }
 }

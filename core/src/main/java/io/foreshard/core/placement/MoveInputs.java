@@ -21,9 +21,9 @@ final class MoveInputs {
      * @param tickCost what the item's moves between accesses have cost, in mean round trips
      */
     static float[] of(ItemPlacement item, Situation now, int from, int to, double tickCost) {
-        RunHistory history = item.learned().history();
-        RunProgress run = item.run();
-        VirtualPlacements virtual = item.virtual();
+        RunHistory history = item.learned.history;
+        RunProgress run = item.run;
+        VirtualPlacements virtual = item.virtual;
         double all = virtual.visits();
         double there = virtual.visits(to);
         double here = virtual.visits(from);

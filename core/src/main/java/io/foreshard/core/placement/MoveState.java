@@ -11,24 +11,22 @@ import org.jspecify.annotations.Nullable;
 /** The move in flight of one item, its cooldown, and the prefetches already hinted. */
 final class MoveState {
 
-    private @Nullable String pendingTarget;
+    private @Nullable Region pendingTarget;
     private long pendingUntil = ItemPlacement.NEVER;
     /** When a move began that only its own work holds up. */
     private long startedAt = ItemPlacement.NEVER;
 
     private long coolUntil = ItemPlacement.NEVER;
-    private @Nullable String hintedRegion;
+    private @Nullable Region hintedRegion;
     private long hintedUntil = ItemPlacement.NEVER;
 
     Optional<Region> pendingTarget(long nowMillis) {
-        return pendingTarget == null || nowMillis >= pendingUntil
-                ? Optional.empty()
-                : Optional.of(new Region(pendingTarget));
+        return nowMillis < pendingUntil ? Optional.ofNullable(pendingTarget) : Optional.empty();
     }
 
     /** A move was decided; without an outcome by the deadline it counts as failed. */
     void begin(Region target, long deadlineMillis) {
-        pendingTarget = target.name();
+        pendingTarget = target;
         pendingUntil = deadlineMillis;
         startedAt = ItemPlacement.NEVER;
     }
@@ -41,7 +39,7 @@ final class MoveState {
 
     /** How long the move to this region has taken until now, if it is under way and waits for nothing. */
     OptionalLong millisUnderWay(Region target, long nowMillis) {
-        return target.name().equals(pendingTarget) && startedAt != ItemPlacement.NEVER
+        return target.equals(pendingTarget) && startedAt != ItemPlacement.NEVER
                 ? OptionalLong.of(Math.max(0, nowMillis - startedAt))
                 : OptionalLong.empty();
     }
@@ -59,40 +57,34 @@ final class MoveState {
         hintedRegion = null;
     }
 
-    boolean cooling(long nowMillis) {
-        return nowMillis < coolUntil;
-    }
-
     long coolUntil() {
         return coolUntil;
     }
 
     boolean hinted(Region region, long nowMillis) {
-        return region.name().equals(hintedRegion) && nowMillis < hintedUntil;
+        return region.equals(hintedRegion) && nowMillis < hintedUntil;
     }
 
     void hint(Region region, long untilMillis) {
-        hintedRegion = region.name();
+        hintedRegion = region;
         hintedUntil = untilMillis;
     }
 
     void writeTo(DataOutput out) throws IOException {
-        ItemPlacement.writeOptional(out, pendingTarget);
+        StateBytes.writeOptional(out, pendingTarget);
         out.writeLong(pendingUntil);
         out.writeLong(startedAt);
         out.writeLong(coolUntil);
-        ItemPlacement.writeOptional(out, hintedRegion);
+        StateBytes.writeOptional(out, hintedRegion);
         out.writeLong(hintedUntil);
     }
 
-    static MoveState readFrom(DataInput in) throws IOException {
-        MoveState state = new MoveState();
-        state.pendingTarget = ItemPlacement.readOptional(in);
-        state.pendingUntil = in.readLong();
-        state.startedAt = in.readLong();
-        state.coolUntil = in.readLong();
-        state.hintedRegion = ItemPlacement.readOptional(in);
-        state.hintedUntil = in.readLong();
-        return state;
+    void readFrom(DataInput in) throws IOException {
+        pendingTarget = StateBytes.readOptional(in);
+        pendingUntil = in.readLong();
+        startedAt = in.readLong();
+        coolUntil = in.readLong();
+        hintedRegion = StateBytes.readOptional(in);
+        hintedUntil = in.readLong();
     }
 }

@@ -54,8 +54,7 @@ public final class PlacementConstraints {
 
     /** Why this item may not be cached in this region, or empty if it may. */
     public Optional<String> refusalOfPrefetch(ItemId item, Region region) {
-        Optional<String> refusal = refusalOf(item);
-        return refusal.isPresent() ? refusal : refusalOfResidency(item, region);
+        return refusalOf(item).or(() -> refusalOfResidency(item, region));
     }
 
     /** Why this item may not have its home in this region, or empty if it may. */
@@ -81,9 +80,7 @@ public final class PlacementConstraints {
             return Optional.of("region " + region + " is not in the topology");
         }
         return policies.of(item)
-                .filter(policy -> policy.allowedRegions()
-                        .filter(allowed -> !allowed.contains(region))
-                        .isPresent())
+                .filter(policy -> !policy.allowsRegion(region))
                 .map(policy -> "policy " + policy.id() + " does not allow the data in " + region);
     }
 }

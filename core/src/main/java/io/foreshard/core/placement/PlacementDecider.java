@@ -19,7 +19,7 @@ public interface PlacementDecider {
         DecisionGate gate = new DecisionGate(settings, constraints);
         return settings.rules() == PlacementSettings.Rules.FOLLOW_LAST
                 ? new FollowLastDecider(gate)
-                : new AdaptiveDecider(settings, constraints.topology(), gate, population);
+                : new AdaptiveDecider(gate, population);
     }
 
     /** A score arrived; one for another epoch than the item's is ignored. */

@@ -1,17 +1,15 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.Region;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * What all items of one planner instance have shown: the cost that each rule would have had for them, and how strongly an
- * item's own experience should count against that of all. Bounded, about 65 kB, nearly all of it {@link MovePrices}. Not thread-safe.
+ * item's own experience should count against that of all. Bounded, about 65 kB, nearly all of it {@link #movePrices}. Not thread-safe.
  */
 public final class Population {
 
@@ -42,28 +40,16 @@ public final class Population {
 
     private final double[] ruleCosts = new double[Rule.ALL.length];
     private final double[] shrinkageCosts = new double[SHRINKAGES.length];
-    private final DwellTable dwell;
-    private final MovePrices atRuns = new MovePrices();
-    private final MovePrices atTicks = new MovePrices();
+    final DwellTable dwell = new DwellTable();
+    private final FadingRidge atRuns = new FadingRidge(MoveFeatures.COUNT);
+    private final FadingRidge atTicks = new FadingRidge(MoveFeatures.COUNT);
     private final BenefitTrust trust = new BenefitTrust();
     private double accesses;
     private double movesTimed;
     private double moveMillisSum;
 
-    public Population() {
-        this(new DwellTable());
-    }
-
-    private Population(DwellTable dwell) {
-        this.dwell = dwell;
-    }
-
-    DwellTable dwell() {
-        return dwell;
-    }
-
-    /** What moves have cost against staying, considered between accesses or at runs. */
-    MovePrices movePrices(boolean tick) {
+    /** What moving has cost more than staying, in mean round trips, by {@link MoveFeatures}: for moves considered between accesses, or at runs. */
+    FadingRidge movePrices(boolean tick) {
         return tick ? atTicks : atRuns;
     }
 
@@ -85,6 +71,13 @@ public final class Population {
     double meanCost(Rule rule) {
         double mean = (ruleCosts[rule.index()] + PRIOR_ACCESSES * prior(rule)) / (accesses + PRIOR_ACCESSES);
         return rule == Rule.LEARNED ? mean * accesses / (accesses + APPRENTICE_ACCESSES) : mean;
+    }
+
+    /** {@link #meanCost} by the rules' indexes. */
+    double[] meanCosts() {
+        double[] means = new double[Rule.ALL.length];
+        Arrays.setAll(means, index -> meanCost(Rule.ALL[index]));
+        return means;
     }
 
     /** Before anything is known, the learned rule is followed, which then has the patience that fits the price. */
@@ -139,60 +132,37 @@ public final class Population {
     }
 
     public byte[] toBytes() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            out.writeDouble(accesses);
-            out.writeDouble(movesTimed);
-            out.writeDouble(moveMillisSum);
-            for (Rule rule : Rule.ALL) {
-                out.writeDouble(ruleCosts[rule.index()]);
-            }
-            for (double cost : shrinkageCosts) {
-                out.writeDouble(cost);
-            }
-            dwell.writeTo(out);
-            atRuns.writeTo(out);
-            atTicks.writeTo(out);
-            trust.writeTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return bytes.toByteArray();
+        return StateBytes.pack(VERSION, this::writeTo);
+    }
+
+    private void writeTo(DataOutput out) throws IOException {
+        out.writeDouble(accesses);
+        out.writeDouble(movesTimed);
+        out.writeDouble(moveMillisSum);
+        StateBytes.write(out, ruleCosts);
+        StateBytes.write(out, shrinkageCosts);
+        dwell.writeTo(out);
+        atRuns.writeTo(out);
+        atTicks.writeTo(out);
+        trust.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are not of a known version */
     public static Population fromBytes(byte[] bytes) {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            int version = in.readUnsignedByte();
-            if (version != VERSION && version != WITH_ONE_TRUST) {
-                throw new IllegalArgumentException("population state of version " + version + ": expected " + VERSION);
-            }
-            double accesses = in.readDouble();
-            double movesTimed = in.readDouble();
-            double moveMillisSum = in.readDouble();
-            double[] ruleCosts = readDoubles(in, Rule.ALL.length);
-            double[] shrinkageCosts = readDoubles(in, SHRINKAGES.length);
-            Population population = new Population(DwellTable.readFrom(in));
-            population.accesses = accesses;
-            population.movesTimed = movesTimed;
-            population.moveMillisSum = moveMillisSum;
-            mix(population.ruleCosts, ruleCosts, 0);
-            mix(population.shrinkageCosts, shrinkageCosts, 0);
-            population.atRuns.readFrom(in);
-            population.atTicks.readFrom(in);
-            population.trust.readFrom(in, version != WITH_ONE_TRUST);
-            return population;
-        } catch (IOException e) {
-            throw new IllegalArgumentException("population state of " + bytes.length + " bytes is cut off", e);
-        }
+        return StateBytes.unpack(bytes, "population state", WITH_ONE_TRUST, VERSION, Population::readFrom);
     }
 
-    private static double[] readDoubles(DataInputStream in, int count) throws IOException {
-        double[] values = new double[count];
-        for (int i = 0; i < count; i++) {
-            values[i] = in.readDouble();
-        }
-        return values;
+    private static Population readFrom(DataInput in, int version) throws IOException {
+        Population population = new Population();
+        population.accesses = in.readDouble();
+        population.movesTimed = in.readDouble();
+        population.moveMillisSum = in.readDouble();
+        StateBytes.read(in, population.ruleCosts);
+        StateBytes.read(in, population.shrinkageCosts);
+        population.dwell.readFrom(in);
+        population.atRuns.readFrom(in);
+        population.atTicks.readFrom(in);
+        population.trust.readFrom(in, version != WITH_ONE_TRUST);
+        return population;
     }
 }

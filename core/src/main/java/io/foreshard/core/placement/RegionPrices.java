@@ -4,6 +4,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,18 +22,31 @@ public final class RegionPrices {
 
     /** @param move cost of a move, in mean round trips */
     public RegionPrices(Topology topology, double move) {
-        RemotenessTable remoteness = new RemotenessTable(topology);
-        int size = topology.regions().size();
-        this.accesses = new double[size][size];
-        for (int from = 0; from < size; from++) {
-            indexes.put(topology.regions().get(from), from);
-            for (int home = 0; home < size; home++) {
-                accesses[from][home] = remoteness.cost(
-                        topology.regions().get(home), topology.regions().get(from));
+        List<Region> regions = topology.regions();
+        this.move = move;
+        this.meanRoundTripMillis = meanMillis(topology);
+        this.accesses = new double[regions.size()][regions.size()];
+        for (int from = 0; from < regions.size(); from++) {
+            indexes.put(regions.get(from), from);
+            for (int home = 0; home < regions.size(); home++) {
+                double millis = home == from ? 0 : topology.roundTripMillis(regions.get(home), regions.get(from));
+                accesses[from][home] = millis / meanRoundTripMillis;
             }
         }
-        this.move = move;
-        this.meanRoundTripMillis = remoteness.meanMillis();
+    }
+
+    /** Mean round trip of all pairs of different regions; 1 if there are none or all are zero. */
+    private static double meanMillis(Topology topology) {
+        List<Region> regions = topology.regions();
+        double sum = 0;
+        int pairs = 0;
+        for (int i = 0; i < regions.size(); i++) {
+            for (int j = i + 1; j < regions.size(); j++) {
+                sum += topology.roundTripMillis(regions.get(i), regions.get(j));
+                pairs++;
+            }
+        }
+        return sum > 0 ? sum / pairs : 1;
     }
 
     /** Price of an access from one region to an item in another one. */

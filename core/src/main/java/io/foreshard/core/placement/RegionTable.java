@@ -23,7 +23,7 @@ final class RegionTable {
     /** Between these regions, once asked for and until one is replaced, and what it was read from. */
     private double @Nullable [][] remoteness;
 
-    private @Nullable RemotenessTable remotenessFrom;
+    private @Nullable RegionPrices remotenessFrom;
 
     int size() {
         return size;
@@ -47,11 +47,7 @@ final class RegionTable {
 
     /** The index to use for a region; {@link #size()} or a victim's if it is new, then {@link #put} it. */
     int slotFor(Region region, int keep) {
-        OptionalInt known = indexOf(region);
-        if (known.isPresent()) {
-            return known.getAsInt();
-        }
-        return size < CAPACITY ? size : leastRecentlyUsed(keep);
+        return indexOf(region).orElseGet(() -> size < CAPACITY ? size : leastRecentlyUsed(keep));
     }
 
     void put(int index, Region region, long nowMillis) {
@@ -65,13 +61,13 @@ final class RegionTable {
 
     /** What an access costs by home and the region that it comes from; not to be changed. */
     @SuppressWarnings("ReferenceEquality") // an equal table is only read again
-    double[][] remoteness(RemotenessTable table) {
+    double[][] remoteness(RegionPrices table) {
         double[][] known = remoteness;
         if (known == null || remotenessFrom != table) {
             known = new double[size][size];
             for (int home = 0; home < size; home++) {
                 for (int from = 0; from < size; from++) {
-                    known[home][from] = table.cost(regions[home], regions[from]);
+                    known[home][from] = table.access(regions[from], regions[home]);
                 }
             }
             remoteness = known;
@@ -107,12 +103,10 @@ final class RegionTable {
         }
     }
 
-    static RegionTable readFrom(DataInput in) throws IOException {
-        RegionTable table = new RegionTable();
-        int size = in.readUnsignedByte();
-        for (int i = 0; i < size; i++) {
-            table.put(i, new Region(in.readUTF()), in.readLong());
+    void readFrom(DataInput in) throws IOException {
+        int stored = in.readUnsignedByte();
+        for (int i = 0; i < stored; i++) {
+            put(i, new Region(in.readUTF()), in.readLong());
         }
-        return table;
     }
 }

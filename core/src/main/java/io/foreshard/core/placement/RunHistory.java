@@ -118,20 +118,18 @@ final class RunHistory {
         out.writeFloat(gapMillis);
     }
 
-    static RunHistory readFrom(DataInput in) throws IOException {
-        RunHistory history = new RunHistory();
-        for (int i = 0; i < history.runs.length; i++) {
-            history.runs[i] = in.readFloat();
-            history.logLengths[i] = in.readFloat();
-            history.ends[i] = in.readLong();
+    void readFrom(DataInput in) throws IOException {
+        for (int i = 0; i < runs.length; i++) {
+            runs[i] = in.readFloat();
+            logLengths[i] = in.readFloat();
+            ends[i] = in.readLong();
         }
-        history.last = in.readUnsignedByte();
-        history.beforeLast = in.readUnsignedByte();
-        history.lastLength = in.readLong();
-        history.beforeLastLength = in.readLong();
-        history.lastEnd = in.readLong();
-        history.changes = in.readLong();
-        history.gapMillis = in.readFloat();
-        return history;
+        last = in.readUnsignedByte();
+        beforeLast = in.readUnsignedByte();
+        lastLength = in.readLong();
+        beforeLastLength = in.readLong();
+        lastEnd = in.readLong();
+        changes = in.readLong();
+        gapMillis = in.readFloat();
     }
 }

@@ -3,25 +3,16 @@ package io.foreshard.core.placement;
 import io.foreshard.core.placement.RunObservation.PreviousRun;
 import java.time.Duration;
 
-/** Learns from runs: virtual placements, run lengths. Takes every access in once, whatever is repeated or lost. */
-final class RunIntake {
-
-    private final RemotenessTable remoteness;
-    private final double moveCost;
-    private final Duration moveTime;
-    private final Population population;
-
-    /** @param moveTime event time that a move is expected to take */
-    RunIntake(RemotenessTable remoteness, double moveCost, Duration moveTime, Population population) {
-        this.remoteness = remoteness;
-        this.moveCost = moveCost;
-        this.moveTime = moveTime;
-        this.population = population;
-    }
+/**
+ * Learns from runs: virtual placements, run lengths. Takes every access in once, whatever is repeated or lost.
+ *
+ * @param moveTime event time that a move is expected to take
+ */
+record RunIntake(RegionPrices regionPrices, Duration moveTime, Population population) {
 
     /** Whether there was anything new in it. */
     boolean take(ItemPlacement item, RunObservation run, long nowMillis) {
-        RunProgress progress = item.run();
+        RunProgress progress = item.run;
         if (progress.known() && run.start().toEpochMilli() < progress.startMillis()) {
             return false;
         }
@@ -47,7 +38,7 @@ final class RunIntake {
 
     /** The tail of the previous run, which no record has reported yet. */
     private void finish(ItemPlacement item, PreviousRun previous, long nowMillis) {
-        RunProgress progress = item.run();
+        RunProgress progress = item.run;
         long start = previous.start().toEpochMilli();
         long end = previous.end().toEpochMilli();
         if (progress.known() && start < progress.startMillis()) {
@@ -61,23 +52,23 @@ final class RunIntake {
             grow(item, region, from, end, before, previous.length());
         }
         if (progress.end(region, start, end, previous.length())) {
-            item.learned().history().end(region, previous.length(), end);
-            boolean home = region == item.virtual().home();
-            item.dwell().add(home, previous.length(), DwellTable.ITEM_FADE);
-            population.dwell().add(home, previous.length(), Population.RUN_FADE);
+            item.learned.history.end(region, previous.length(), end);
+            boolean home = region == item.virtual.home();
+            item.dwell.add(home, previous.length(), DwellTable.ITEM_FADE);
+            population.dwell.add(home, previous.length(), Population.RUN_FADE);
         }
     }
 
     private void grow(ItemPlacement item, int region, long fromMillis, long untilMillis, long before, long after) {
         AccessCosts prices = prices(item);
         Growth growth = new Growth(region, before, after, fromMillis, untilMillis);
-        item.learned().book(growth, prices, population);
+        item.learned.book(growth, prices, population);
         boolean foreseen = !item.demand().regions().isEmpty();
-        item.virtual().book(growth, foreseen, prices, population);
+        item.virtual.book(growth, foreseen, prices, population);
     }
 
     /** What accesses and moves of this item cost, and how long a move takes. */
     AccessCosts prices(ItemPlacement item) {
-        return AccessCosts.of(item.regions(), remoteness, moveCost, population.moveMillis(moveTime));
+        return AccessCosts.of(item.regions, regionPrices, population.moveMillis(moveTime));
     }
 }

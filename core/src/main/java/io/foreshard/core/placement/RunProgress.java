@@ -73,10 +73,8 @@ final class RunProgress {
         out.writeBoolean(ended);
     }
 
-    static RunProgress readFrom(DataInput in) throws IOException {
-        RunProgress progress = new RunProgress();
-        progress.set(in.readUnsignedByte(), in.readLong(), in.readLong(), in.readLong());
-        progress.ended = in.readBoolean();
-        return progress;
+    void readFrom(DataInput in) throws IOException {
+        set(in.readUnsignedByte(), in.readLong(), in.readLong(), in.readLong());
+        ended = in.readBoolean();
     }
 }

@@ -141,7 +141,7 @@ public final class StayBook {
     /** What {@link #readFrom} continues from. */
     public void writeTo(DataOutput out) throws IOException {
         out.writeUTF(home.name());
-        ItemPlacement.writeOptional(out, previous == null ? null : previous.name());
+        StateBytes.writeOptional(out, previous);
         out.writeDouble(savedBefore);
         out.writeLong(beginMillis);
         out.writeBoolean(moved);
@@ -153,9 +153,7 @@ public final class StayBook {
         out.writeLong(runStartMillis);
         out.writeLong(runLength);
         out.writeShort(optimum.length);
-        for (double cost : optimum) {
-            out.writeDouble(cost);
-        }
+        StateBytes.write(out, optimum);
         forecast.writeTo(out);
     }
 
@@ -166,8 +164,7 @@ public final class StayBook {
      */
     public static StayBook readFrom(DataInput in, boolean withForecast) throws IOException {
         StayBook book = new StayBook(new Region(in.readUTF()), Instant.EPOCH);
-        String previous = ItemPlacement.readOptional(in);
-        book.previous = previous == null ? null : new Region(previous);
+        book.previous = StateBytes.readOptional(in);
         book.savedBefore = in.readDouble();
         book.beginMillis = in.readLong();
         book.moved = in.readBoolean();
@@ -178,10 +175,7 @@ public final class StayBook {
         book.unmoved = in.readDouble();
         book.runStartMillis = in.readLong();
         book.runLength = in.readLong();
-        book.optimum = new double[in.readUnsignedShort()];
-        for (int region = 0; region < book.optimum.length; region++) {
-            book.optimum[region] = in.readDouble();
-        }
+        book.optimum = StateBytes.read(in, new double[in.readUnsignedShort()]);
         book.forecast = withForecast ? ExpectedDemand.readFrom(in) : ExpectedDemand.NONE;
         return book;
     }

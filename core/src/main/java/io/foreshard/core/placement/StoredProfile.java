@@ -28,13 +28,13 @@ final class StoredProfile {
         long origin = in.readLong();
         long until = in.readLong();
         double prior = PRIOR_HOURS * Math.pow(2, (until - origin) / HALF_LIFE_MILLIS);
-        float[] observed = week(in);
+        float[] observed = StateBytes.read(in, new float[HOURS]);
         long start = Math.floorDiv(until, HOUR_MILLIS);
         List<Region> known = new ArrayList<>();
         List<float[]> means = new ArrayList<>();
         for (int region = 0; region < RegionTable.CAPACITY; region++) {
             if (in.readBoolean()) {
-                float[] counts = week(in);
+                float[] counts = StateBytes.read(in, new float[HOURS]);
                 double mean = sum(counts, 0, 1) / (sum(observed, 0, 1) + prior);
                 float[] coming = new float[HOURS];
                 for (int i = 0; i < HOURS; i++) {
@@ -49,14 +49,6 @@ final class StoredProfile {
         }
         return new ExpectedDemand(
                 start * HOUR_MILLIS, HOUR_MILLIS, known, means.toArray(new float[0][]), new float[known.size()]);
-    }
-
-    private static float[] week(DataInput in) throws IOException {
-        float[] values = new float[HOURS];
-        for (int hour = 0; hour < HOURS; hour++) {
-            values[hour] = in.readFloat();
-        }
-        return values;
     }
 
     private static double sum(float[] values, int first, int step) {

@@ -301,10 +301,7 @@ final class VirtualPlacements {
      */
     private void followLeaders(
             int accessed, long nowMillis, AccessCosts prices, Population population, double[] followerCosts) {
-        double[] means = new double[RULES];
-        for (Rule rule : Rule.ALL) {
-            means[rule.index()] = population.meanCost(rule);
-        }
+        double[] means = population.meanCosts();
         for (int i = 0; i < FOLLOWERS; i++) {
             int leader = leader(Population.SHRINKAGES[i], means);
             int place = places[leader];
@@ -336,10 +333,7 @@ final class VirtualPlacements {
         if (guard.isUp()) {
             return Rule.WORK_FUNCTION;
         }
-        double[] means = new double[RULES];
-        for (Rule rule : Rule.ALL) {
-            means[rule.index()] = population.meanCost(rule);
-        }
+        double[] means = population.meanCosts();
         return Rule.ALL[leader(Population.SHRINKAGES[population.bestShrinkage()], means)];
     }
 
@@ -359,47 +353,33 @@ final class VirtualPlacements {
             out.writeByte(before[track]);
             out.writeLong(effectiveAt[track]);
         }
-        write(out, costs);
+        StateBytes.write(out, costs);
         for (float[] row : occupancy) {
-            write(out, row);
+            StateBytes.write(out, row);
         }
-        write(out, visits);
-        write(out, recentVisits);
+        StateBytes.write(out, visits);
+        StateBytes.write(out, recentVisits);
         work.writeTo(out);
         guard.writeTo(out);
         out.writeFloat(accesses);
         out.writeLong(observedUntil);
     }
 
-    static VirtualPlacements readFrom(DataInput in) throws IOException {
-        VirtualPlacements placements = new VirtualPlacements(0);
+    void readFrom(DataInput in) throws IOException {
         for (int track = 0; track < TRACKS; track++) {
-            placements.places[track] = in.readUnsignedByte();
-            placements.before[track] = in.readUnsignedByte();
-            placements.effectiveAt[track] = in.readLong();
+            places[track] = in.readUnsignedByte();
+            before[track] = in.readUnsignedByte();
+            effectiveAt[track] = in.readLong();
         }
-        read(in, placements.costs);
-        for (float[] row : placements.occupancy) {
-            read(in, row);
+        StateBytes.read(in, costs);
+        for (float[] row : occupancy) {
+            StateBytes.read(in, row);
         }
-        read(in, placements.visits);
-        read(in, placements.recentVisits);
-        placements.work.readFrom(in);
-        placements.guard.readFrom(in);
-        placements.accesses = in.readFloat();
-        placements.observedUntil = in.readLong();
-        return placements;
-    }
-
-    private static void write(DataOutput out, float[] values) throws IOException {
-        for (float value : values) {
-            out.writeFloat(value);
-        }
-    }
-
-    private static void read(DataInput in, float[] values) throws IOException {
-        for (int i = 0; i < values.length; i++) {
-            values[i] = in.readFloat();
-        }
+        StateBytes.read(in, visits);
+        StateBytes.read(in, recentVisits);
+        work.readFrom(in);
+        guard.readFrom(in);
+        accesses = in.readFloat();
+        observedUntil = in.readLong();
     }
 }

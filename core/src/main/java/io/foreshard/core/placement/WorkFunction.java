@@ -74,15 +74,11 @@ final class WorkFunction {
 
     void writeTo(DataOutput out) throws IOException {
         out.writeBoolean(started);
-        for (float value : values) {
-            out.writeFloat(value);
-        }
+        StateBytes.write(out, values);
     }
 
     void readFrom(DataInput in) throws IOException {
         started = in.readBoolean();
-        for (int region = 0; region < values.length; region++) {
-            values[region] = in.readFloat();
-        }
+        StateBytes.read(in, values);
     }
 }

@@ -28,7 +28,7 @@ class ComparisonTest {
         RegionTable regions = new RegionTable();
         regions.put(0, A, 0);
         regions.put(1, B, 0);
-        return AccessCosts.of(regions, new RemotenessTable(topology), MOVE, 0);
+        return AccessCosts.of(regions, new RegionPrices(topology, MOVE), 0);
     }
 
     private static Comparison moveFromAToB(long at) {

@@ -27,7 +27,7 @@ class GuardTest {
         RegionTable table = new RegionTable();
         table.put(0, eu, 0);
         table.put(1, us, 0);
-        return AccessCosts.of(table, new RemotenessTable(topology), MOVE, 0);
+        return AccessCosts.of(table, new RegionPrices(topology, MOVE), 0);
     }
 
     /** A population that has fared best by following every access, and would not learn otherwise for long. */

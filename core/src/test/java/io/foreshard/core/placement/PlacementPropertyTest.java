@@ -236,7 +236,7 @@ class PlacementPropertyTest {
     void nothing_moves_towards_a_suspicious_burst(long seed) {
         Fixture fixture = new Fixture(settings(PlacementSettings.Rules.ADAPTIVE));
         Instant last = START.plus(Duration.ofDays(DAYS + 1));
-        fixture.item.bursts().close(US, last.toEpochMilli());
+        fixture.item.bursts.close(US, last.toEpochMilli());
         takingEffect(decisions(fixture, seed, DAYS, false))
                 .forEach(decision -> assertFalse(regionOf(decision).equals(US), decision::toString));
     }

@@ -32,7 +32,7 @@ class WorkFunctionTest {
         for (int i = 0; i < REGIONS.size(); i++) {
             table.put(i, REGIONS.get(i), 0);
         }
-        return AccessCosts.of(table, new RemotenessTable(topology), move, 0);
+        return AccessCosts.of(table, new RegionPrices(topology, move), 0);
     }
 
     /** The least cost of serving all accesses and ending in each region: dynamic programming over whole prefixes. */

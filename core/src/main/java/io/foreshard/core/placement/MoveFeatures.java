@@ -1,16 +1,12 @@
 package io.foreshard.core.placement;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.SplittableRandom;
 
 /**
- * What a move has cost against staying, learned from {@link Comparison comparisons} of all items: a
- * {@linkplain FadingRidge regression} on the inputs and on random rectifiers of them (random features: Rahimi and Recht 2008),
- * which see how inputs act together. In mean round trips. Not thread-safe.
+ * What the price of a move is learned from: its {@link MoveInputs} and random rectifiers of them (random features: Rahimi and Recht 2008), which see
+ * how inputs act together. Pure functions.
  */
-final class MovePrices {
+final class MoveFeatures {
 
     private static final int RECTIFIERS = 60;
     private static final double SPREAD = 0.4;
@@ -19,7 +15,9 @@ final class MovePrices {
     /** By input, so that all rectifiers are added up side by side. */
     private static final double[][] DIRECTIONS = directions();
 
-    private final FadingRidge regression = new FadingRidge(MoveInputs.COUNT + RECTIFIERS);
+    static final int COUNT = MoveInputs.COUNT + RECTIFIERS;
+
+    private MoveFeatures() {}
 
     private static double[][] directions() {
         SplittableRandom random = new SplittableRandom(2);
@@ -32,21 +30,7 @@ final class MovePrices {
         return directions;
     }
 
-    /** Comparisons learned from, faded. */
-    double examples() {
-        return regression.examples();
-    }
-
-    /** What moving is expected to cost more than staying; below 0 it pays. */
-    double predict(float[] inputs) {
-        return regression.predict(withRectified(inputs));
-    }
-
-    void learn(float[] inputs, double cost) {
-        regression.add(withRectified(inputs), cost);
-    }
-
-    private static double[] withRectified(float[] inputs) {
+    static double[] of(float[] inputs) {
         double[] sums = new double[RECTIFIERS];
         for (int i = 0; i < inputs.length; i++) {
             double input = inputs[i];
@@ -55,7 +39,7 @@ final class MovePrices {
                 sums[rectifier] += directions[rectifier] * input;
             }
         }
-        double[] all = new double[MoveInputs.COUNT + RECTIFIERS];
+        double[] all = new double[COUNT];
         for (int i = 0; i < inputs.length; i++) {
             all[i] = inputs[i];
         }
@@ -63,18 +47,5 @@ final class MovePrices {
             all[MoveInputs.COUNT + i] = Math.max(0, sums[i]) * RECTIFIED_SCALE;
         }
         return all;
-    }
-
-    /** Adds what another one has learned. */
-    void add(MovePrices other) {
-        regression.add(other.regression);
-    }
-
-    void writeTo(DataOutput out) throws IOException {
-        regression.writeTo(out);
-    }
-
-    void readFrom(DataInput in) throws IOException {
-        regression.readFrom(in);
     }
 }

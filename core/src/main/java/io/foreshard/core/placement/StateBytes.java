@@ -1,0 +1,89 @@
+package io.foreshard.core.placement;
+
+import io.foreshard.core.Region;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/** How the parts of the planner's state are written and read. Stateless. */
+final class StateBytes {
+
+    private StateBytes() {}
+
+    interface Writer {
+        void writeTo(DataOutput out) throws IOException;
+    }
+
+    interface Reader<T> {
+        T readFrom(DataInput in, int version) throws IOException;
+    }
+
+    /** The version, then the state. */
+    static byte[] pack(int version, Writer state) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(2048);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(version);
+            state.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory failed", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** @throws IllegalArgumentException if the bytes are cut off, or their version is outside of the given ones */
+    static <T> T unpack(byte[] bytes, String name, int minVersion, int maxVersion, Reader<T> state) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            int version = in.readUnsignedByte();
+            if (version < minVersion || version > maxVersion) {
+                throw new IllegalArgumentException(name + " of version " + version + ": expected " + maxVersion);
+            }
+            return state.readFrom(in, version);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(name + " of " + bytes.length + " bytes is cut off", e);
+        }
+    }
+
+    static void write(DataOutput out, float[] values) throws IOException {
+        for (float value : values) {
+            out.writeFloat(value);
+        }
+    }
+
+    static void write(DataOutput out, double[] values) throws IOException {
+        for (double value : values) {
+            out.writeDouble(value);
+        }
+    }
+
+    /** Fills the array and returns it. */
+    static float[] read(DataInput in, float[] values) throws IOException {
+        for (int i = 0; i < values.length; i++) {
+            values[i] = in.readFloat();
+        }
+        return values;
+    }
+
+    static double[] read(DataInput in, double[] values) throws IOException {
+        for (int i = 0; i < values.length; i++) {
+            values[i] = in.readDouble();
+        }
+        return values;
+    }
+
+    static void writeOptional(DataOutput out, @Nullable Region region) throws IOException {
+        out.writeBoolean(region != null);
+        if (region != null) {
+            out.writeUTF(region.name());
+        }
+    }
+
+    static @Nullable Region readOptional(DataInput in) throws IOException {
+        return in.readBoolean() ? new Region(in.readUTF()) : null;
+    }
+}
