@@ -1,7 +1,5 @@
 package io.foreshard.flink;
 
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PlannerConfiguration;
 import io.foreshard.flink.planner.PlannerGraph;
 import io.foreshard.flink.wire.JobDescription;
 import io.foreshard.flink.wire.JobSubmission;
@@ -13,17 +11,13 @@ public final class MigrationPlanner {
             "MigrationPlanner",
             "migration-planner",
             "Decides which items move, where and when, and what is prefetched.",
-            configuration -> planner(configuration).parallelism(),
-            configuration -> planner(configuration).checkpointInterval(),
+            configuration -> configuration.planner().parallelism(),
+            configuration -> configuration.planner().checkpointInterval(),
             PlannerGraph::connect);
 
     private MigrationPlanner() {}
 
     public static void main(String[] arguments) throws Exception {
         JobSubmission.run(JOB, arguments);
-    }
-
-    private static PlannerConfiguration planner(ForeshardConfiguration configuration) {
-        return configuration.planner();
     }
 }

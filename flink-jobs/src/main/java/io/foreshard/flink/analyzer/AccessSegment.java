@@ -20,10 +20,6 @@ record AccessSegment(
         return partition + "/" + offset;
     }
 
-    void write(DataOutput out) throws IOException {
-        writeAfter("", out);
-    }
-
     /** Leaves out the region if it is that of the segment before. */
     void writeAfter(String regionBefore, DataOutput out) throws IOException {
         out.writeUTF(region.equals(regionBefore) ? "" : region);
@@ -33,10 +29,6 @@ record AccessSegment(
         out.writeInt(writes);
         out.writeInt(partition);
         out.writeLong(offset);
-    }
-
-    static AccessSegment read(DataInput in) throws IOException {
-        return readAfter("", in);
     }
 
     /** Segments that wait for event time share the name: that is two objects less for each. */

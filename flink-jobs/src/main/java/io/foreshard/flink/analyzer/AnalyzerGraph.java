@@ -29,10 +29,10 @@ public final class AnalyzerGraph {
     public static void connect(JobWiring wiring) {
         AnalyzerSettings settings = AnalyzerSettings.of(wiring.configuration());
         SingleOutputStreamOperator<Received<ShardMapChange>> map = wiring.read(
-                RecordSource.of(ShardMapChange.class, Topic.SHARD_MAP).decodedBy(new MapDecoding()));
+                RecordSource.of(ShardMapChange.class, Topic.SHARD_MAP).checkedBy(new MapCheck()));
         SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters =
                 wiring.read(RecordSource.of(AnalyzerParameters.class, Topic.ANALYZER_PARAMETERS)
-                        .decodedBy(new ParametersDecoding(settings.topology().regions())));
+                        .checkedBy(new ParametersCheck(settings.topology().regions())));
         write(analyze(wiring.read(accessLogs(wiring.configuration())), map, parameters, settings), wiring);
     }
 
@@ -68,26 +68,11 @@ public final class AnalyzerGraph {
     }
 
     private static void write(AnalyzerStreams results, JobWiring wiring) {
-        wiring.write(
-                results.scores(),
-                new RecordSink<>(
-                        MobilityScore.class,
-                        Topic.MOBILITY_SCORES,
-                        score -> RecordKeys.ofCustomer(score.getCustomerId())));
-        wiring.write(
-                results.runs(),
-                new RecordSink<>(
-                        AccessRun.class, Topic.ACCESS_RUNS, run -> RecordKeys.ofCustomer(run.getCustomerId())));
-        wiring.write(
-                results.alarms(),
-                new RecordSink<>(
-                        RegionAlarm.class, Topic.REGION_ALARMS, alarm -> RecordKeys.ofRegion(alarm.getRegion())));
-        wiring.write(
-                results.anomalies(),
-                new RecordSink<>(
-                        AccessAnomaly.class,
-                        Topic.ACCESS_ANOMALIES,
-                        anomaly -> RecordKeys.ofCustomer(anomaly.getCustomerId())));
+        wiring.writeByCustomer(results.scores(), Topic.MOBILITY_SCORES, MobilityScore::getCustomerId);
+        wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
+        RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());
+        wiring.write(results.alarms(), new RecordSink<>(RegionAlarm.class, Topic.REGION_ALARMS, byRegion));
+        wiring.writeByCustomer(results.anomalies(), Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId);
     }
 
     /** The topic of accesses, as the job reads it. */

@@ -37,7 +37,7 @@ record CustomerAgenda(long timerMillis, boolean mapped, Map<String, Due> items) 
      * The timer's time is stored as its complement: release 0.1 stored it as it is, but its timers lie where a function cannot read them, so a
      * customer of that release has none.
      */
-    private static final class Codec implements ValueCodec<CustomerAgenda> {
+    private record Codec() implements ValueCodec<CustomerAgenda> {
 
         private static final long serialVersionUID = -2064490552632926489L;
 
@@ -64,16 +64,6 @@ record CustomerAgenda(long timerMillis, boolean mapped, Map<String, Due> items) 
                 items.put(in.readUTF(), new Due(in.readLong(), in.readLong()));
             }
             return new CustomerAgenda(timer, mapped, items);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Codec;
-        }
-
-        @Override
-        public int hashCode() {
-            return Codec.class.hashCode();
         }
     }
 }

@@ -45,25 +45,20 @@ final class CustomerHomes {
     /** Stores a change; false if a newer one of this entry is known. */
     boolean apply(ShardMapChange change, Customer customer) throws Exception {
         customer.setMapped();
-        if (change.getScope() == MapScope.ITEM) {
-            if (isOld(change, items.get(change.getItemId()))) {
-                return false;
-            }
-            items.put(change.getItemId(), change);
-            return true;
-        }
-        if (isOld(change, entry.value())) {
+        boolean ofItem = change.getScope() == MapScope.ITEM;
+        ShardMapChange known = ofItem ? items.get(change.getItemId()) : entry.value();
+        if (known != null && known.getRevision() >= change.getRevision()) {
             return false;
         }
-        entry.update(change);
+        if (ofItem) {
+            items.put(change.getItemId(), change);
+        } else {
+            entry.update(change);
+        }
         return true;
     }
 
-    private static boolean isOld(ShardMapChange change, @Nullable ShardMapChange known) {
-        return known != null && known.getRevision() >= change.getRevision();
-    }
-
-    private static Optional<Home> home(@Nullable ShardMapChange change) {
+    static Optional<Home> home(@Nullable ShardMapChange change) {
         return change == null || change.getPartition() == null
                 ? Optional.empty()
                 : Optional.of(new Home(new PartitionId(change.getPartition()), change.getEpoch()));

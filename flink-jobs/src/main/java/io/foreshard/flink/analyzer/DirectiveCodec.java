@@ -11,29 +11,27 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
 /** {@link Directive}s on their way to all instances. */
-final class DirectiveCodec implements ValueCodec<Directive> {
+record DirectiveCodec() implements ValueCodec<Directive> {
 
     static final ValueType<Directive> TYPE = ValueType.of(Directive.class, new DirectiveCodec());
-
-    private static final long serialVersionUID = -4766598902918767304L;
 
     private static final int TICK = 0;
     private static final int RULE = 1;
     private static final int PARAMETERS = 2;
 
-    private final TypeSerializer<ShardMapChange> rules =
+    private static final TypeSerializer<ShardMapChange> RULE_SERIALIZER =
             RecordType.ofRecord(ShardMapChange.class).serializer();
-    private final TypeSerializer<AnalyzerParameters> parameters =
+    private static final TypeSerializer<AnalyzerParameters> PARAMETERS_SERIALIZER =
             RecordType.ofRecord(AnalyzerParameters.class).serializer();
 
     @Override
     public void write(Directive directive, DataOutputView out) throws IOException {
         if (directive instanceof Directive.Rule rule) {
             out.writeByte(RULE);
-            rules.serialize(rule.change(), out);
+            RULE_SERIALIZER.serialize(rule.change(), out);
         } else if (directive instanceof Directive.Parameters given) {
             out.writeByte(PARAMETERS);
-            parameters.serialize(given.parameters(), out);
+            PARAMETERS_SERIALIZER.serialize(given.parameters(), out);
         } else {
             out.writeByte(TICK);
         }
@@ -44,19 +42,9 @@ final class DirectiveCodec implements ValueCodec<Directive> {
         int kind = in.readByte();
         return switch (kind) {
             case TICK -> new Directive.Tick();
-            case RULE -> new Directive.Rule(rules.deserialize(in));
-            case PARAMETERS -> new Directive.Parameters(parameters.deserialize(in));
+            case RULE -> new Directive.Rule(RULE_SERIALIZER.deserialize(in));
+            case PARAMETERS -> new Directive.Parameters(PARAMETERS_SERIALIZER.deserialize(in));
             default -> throw new IOException("directive of kind " + kind + ": expected 0 to " + PARAMETERS);
         };
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof DirectiveCodec;
-    }
-
-    @Override
-    public int hashCode() {
-        return DirectiveCodec.class.hashCode();
     }
 }

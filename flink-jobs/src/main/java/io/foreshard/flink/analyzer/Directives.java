@@ -74,7 +74,7 @@ final class Directives {
     }
 
     private DefaultRule ruleOf(@Nullable ShardMapChange change) {
-        return change == null ? configured.ruleUntilKnown() : MapDecoding.rule(change);
+        return change == null ? configured.ruleUntilKnown() : MapCheck.rule(change);
     }
 
     private AnalyzerSettings settingsOf(@Nullable AnalyzerParameters given) {

@@ -12,7 +12,7 @@ record RegionSnapshot(String region, int instance, byte[] bytes) {
 
     static final ValueType<RegionSnapshot> TYPE = ValueType.of(RegionSnapshot.class, new Codec());
 
-    private static final class Codec implements ValueCodec<RegionSnapshot> {
+    private record Codec() implements ValueCodec<RegionSnapshot> {
 
         private static final long serialVersionUID = -1855586076525763539L;
 
@@ -31,16 +31,6 @@ record RegionSnapshot(String region, int instance, byte[] bytes) {
             byte[] bytes = new byte[in.readInt()];
             in.readFully(bytes);
             return new RegionSnapshot(region, instance, bytes);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Codec;
-        }
-
-        @Override
-        public int hashCode() {
-            return Codec.class.hashCode();
         }
     }
 }

@@ -12,16 +12,14 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
 /** {@link Signal}s on their way to the instance of their customer. */
-final class SignalCodec implements ValueCodec<Signal> {
+record SignalCodec() implements ValueCodec<Signal> {
 
     static final ValueType<Signal> TYPE = ValueType.of(Signal.class, new SignalCodec());
-
-    private static final long serialVersionUID = 5297571622754081967L;
 
     /** In place of a number of segments, which is at least one. */
     private static final int MAP_CHANGE = 0;
 
-    private final TypeSerializer<ShardMapChange> changes =
+    private static final TypeSerializer<ShardMapChange> CHANGES =
             RecordType.ofRecord(ShardMapChange.class).serializer();
 
     @Override
@@ -38,7 +36,7 @@ final class SignalCodec implements ValueCodec<Signal> {
         } else if (signal instanceof Signal.MapChange change) {
             out.writeInt(MAP_CHANGE);
             out.writeUTF(change.customerId());
-            changes.serialize(change.change(), out);
+            CHANGES.serialize(change.change(), out);
         }
     }
 
@@ -47,7 +45,7 @@ final class SignalCodec implements ValueCodec<Signal> {
         int segments = in.readInt();
         String customerId = in.readUTF();
         if (segments == MAP_CHANGE) {
-            return new Signal.MapChange(customerId, changes.deserialize(in));
+            return new Signal.MapChange(customerId, CHANGES.deserialize(in));
         }
         String itemId = in.readUTF();
         List<AccessSegment> read = new ArrayList<>(segments);
@@ -58,15 +56,5 @@ final class SignalCodec implements ValueCodec<Signal> {
             region = segment.region();
         }
         return new Signal.Accesses(customerId, itemId, read);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof SignalCodec;
-    }
-
-    @Override
-    public int hashCode() {
-        return SignalCodec.class.hashCode();
     }
 }

@@ -80,7 +80,7 @@ final class TrackedItem {
         }
         out.writeInt(pending.size());
         for (AccessSegment segment : pending) {
-            segment.write(out);
+            segment.writeAfter("", out);
         }
         out.write(state.toBytes());
         return bytes.toByteArray();
@@ -98,7 +98,7 @@ final class TrackedItem {
         int segments = version == VERSION ? in.readInt() : 0;
         List<AccessSegment> pending = new ArrayList<>(segments);
         for (int i = 0; i < segments; i++) {
-            pending.add(AccessSegment.read(in));
+            pending.add(AccessSegment.readAfter("", in));
         }
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readAllBytes()), published);
         item.pending = pending;

@@ -1,20 +1,21 @@
 package io.foreshard.flink.wire;
 
-import static java.util.Objects.requireNonNull;
-
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.avro.specific.SpecificRecord;
+import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.metrics.Counter;
+import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.streaming.api.functions.ProcessFunction;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 import org.jspecify.annotations.Nullable;
 
 /** Passes good records on; what is broken or too late goes to the dead letters, with its bytes, and is counted by reason. */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Incoming<T>, Received<T>> {
 
     static final OutputTag<DeadLetter> DEAD_LETTERS =
@@ -22,7 +23,7 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
 
     private final String rejectedBy;
     private final @Nullable RecordTime<T> closing;
-    private transient @Nullable Map<RejectionReason, Counter> rejected;
+    private transient Map<RejectionReason, Counter> rejected;
 
     AcceptRecords(String rejectedBy, @Nullable RecordTime<T> closing) {
         this.rejectedBy = rejectedBy;
@@ -30,7 +31,7 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
     }
 
     @Override
-    public void open(org.apache.flink.api.common.functions.OpenContext context) {
+    public void open(OpenContext context) {
         rejected = new EnumMap<>(RejectionReason.class);
     }
 
@@ -44,7 +45,7 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
             out.collect(incoming.received());
             return;
         }
-        count(rejection.reason());
+        rejected.computeIfAbsent(rejection.reason(), this::counter).inc();
         context.output(
                 DEAD_LETTERS, DeadLetters.of(incoming.received(), incoming.bytesOrNull(), rejection, rejectedBy));
     }
@@ -60,14 +61,8 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
                         + Instant.ofEpochMilli(watermark) + " already");
     }
 
-    private void count(RejectionReason reason) {
-        requireNonNull(rejected, "open was not called")
-                .computeIfAbsent(
-                        reason,
-                        first -> getRuntimeContext()
-                                .getMetricGroup()
-                                .addGroup("reason", reason.name())
-                                .counter("rejectedRecords"))
-                .inc();
+    private Counter counter(RejectionReason reason) {
+        MetricGroup metrics = getRuntimeContext().getMetricGroup();
+        return metrics.addGroup("reason", reason.name()).counter("rejectedRecords");
     }
 }

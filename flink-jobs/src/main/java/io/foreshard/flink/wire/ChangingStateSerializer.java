@@ -2,7 +2,6 @@ package io.foreshard.flink.wire;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * State that an operator changes in place and puts back: the heap backend keeps the object itself and packs it for checkpoints
  * only, RocksDB packs it each time. What is packed carries its own version. Thread-safe.
  */
-public abstract class ChangingStateSerializer<T> extends TypeSerializer<T> {
+public abstract class ChangingStateSerializer<T> extends SharedSerializer<T> {
 
     /** All there is to the state, its version included. */
     protected abstract byte[] toBytes(T state) throws IOException;
@@ -21,16 +20,12 @@ public abstract class ChangingStateSerializer<T> extends TypeSerializer<T> {
 
     @Override
     public void serialize(T state, DataOutputView target) throws IOException {
-        byte[] bytes = toBytes(state);
-        target.writeInt(bytes.length);
-        target.write(bytes);
+        WireBytes.write(toBytes(state), target);
     }
 
     @Override
     public T deserialize(DataInputView source) throws IOException {
-        byte[] bytes = new byte[source.readInt()];
-        source.readFully(bytes);
-        return fromBytes(bytes);
+        return fromBytes(WireBytes.read(source));
     }
 
     @Override
@@ -52,33 +47,6 @@ public abstract class ChangingStateSerializer<T> extends TypeSerializer<T> {
     @Override
     public boolean isImmutableType() {
         return false;
-    }
-
-    @Override
-    public TypeSerializer<T> duplicate() {
-        return this;
-    }
-
-    /** Flink takes null for "nothing to reuse". */
-    @Override
-    @SuppressWarnings("NullAway")
-    public @Nullable T createInstance() {
-        return null;
-    }
-
-    @Override
-    public T copy(T from, T reuse) {
-        return copy(from);
-    }
-
-    @Override
-    public T deserialize(T reuse, DataInputView source) throws IOException {
-        return deserialize(source);
-    }
-
-    @Override
-    public int getLength() {
-        return -1;
     }
 
     /** Subclasses hold nothing: their class is all there is to them. */

@@ -33,9 +33,6 @@ final class DeadLetters {
     }
 
     private static @Nullable ByteBuffer bounded(byte @Nullable [] bytes, int most) {
-        if (bytes == null) {
-            return null;
-        }
-        return ByteBuffer.wrap(bytes.length > most ? Arrays.copyOf(bytes, most) : bytes);
+        return bytes == null ? null : ByteBuffer.wrap(bytes.length > most ? Arrays.copyOf(bytes, most) : bytes);
     }
 }

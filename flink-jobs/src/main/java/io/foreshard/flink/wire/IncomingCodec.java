@@ -8,15 +8,7 @@ import org.apache.flink.core.memory.DataOutputView;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Incoming} records between operators, in case the chain behind a source is broken. */
-final class IncomingCodec<T extends SpecificRecord> implements ValueCodec<Incoming<T>> {
-
-    private static final long serialVersionUID = 7003611572084780060L;
-
-    private final ReceivedCodec<T> received;
-
-    IncomingCodec(ReceivedCodec<T> received) {
-        this.received = received;
-    }
+record IncomingCodec<T extends SpecificRecord>(ReceivedCodec<T> received) implements ValueCodec<Incoming<T>> {
 
     @Override
     public void write(Incoming<T> incoming, DataOutputView out) throws IOException {
@@ -39,15 +31,5 @@ final class IncomingCodec<T extends SpecificRecord> implements ValueCodec<Incomi
 
     private static Incoming.@Nullable Rejection readRejection(DataInputView in) throws IOException {
         return new Incoming.Rejection(RejectionReason.valueOf(in.readUTF()), in.readUTF());
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof IncomingCodec<?> that && that.received.equals(received);
-    }
-
-    @Override
-    public int hashCode() {
-        return received.hashCode();
     }
 }

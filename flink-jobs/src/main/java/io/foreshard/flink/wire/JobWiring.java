@@ -3,8 +3,10 @@ package io.foreshard.flink.wire;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import java.io.Serializable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,15 +14,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * The ends of one job: its sources and sinks, with names, uids, event time and dead letters. For one thread, while the job is
@@ -79,7 +85,6 @@ public final class JobWiring {
     /** The good records of a topic; the others go to the dead letters. */
     public <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> read(RecordSource<T> source) {
         String name = source.topic().topicName();
-        int parallelism = parallelism(source.topic());
         RecordSource.Timing<T> timing = source.timingOrNull();
         WatermarkStrategy<Incoming<T>> watermarks = timing == null
                 ? Watermarks.none()
@@ -90,19 +95,13 @@ public final class JobWiring {
                         Clock.systemUTC(),
                         configuration.analyzer().catchUpBound());
         KafkaSource<Incoming<T>> kafka = kafkaSource(source);
-        SingleOutputStreamOperator<Incoming<T>> incoming = environment
-                .fromSource(
-                        timing == null ? kafka : new BatchedSource<>(kafka),
-                        watermarks,
-                        name,
-                        RecordDeserialization.typeOf(source.type()))
-                .setParallelism(parallelism)
-                .uid("source-" + name);
+        DataStream<Incoming<T>> incoming =
+                stream(source, timing == null ? kafka : new BatchedSource<>(kafka), watermarks);
         SingleOutputStreamOperator<Received<T>> accepted = incoming.process(
                         new AcceptRecords<>(job, timing == null ? null : timing.closing()))
                 .returns(ReceivedCodec.typeOf(source.type()))
                 .name(name + ": accept")
-                .setParallelism(parallelism)
+                .setParallelism(incoming.getParallelism())
                 .uid("accept-" + name);
         deadLetters.add(accepted.getSideOutput(AcceptRecords.DEAD_LETTERS));
         return accepted;
@@ -110,14 +109,16 @@ public final class JobWiring {
 
     /** The records of a topic, decoded and nothing more: the least that any job has to do that reads it. */
     public <T extends SpecificRecord> DataStream<?> decode(RecordSource<T> source) {
+        return stream(source, kafkaSource(source), WatermarkStrategy.noWatermarks());
+    }
+
+    private <T extends SpecificRecord> DataStream<Incoming<T>> stream(
+            RecordSource<T> source, Source<Incoming<T>, ?, ?> kafka, WatermarkStrategy<Incoming<T>> watermarks) {
         String name = source.topic().topicName();
+        int partitions = configuration.kafka().settings(source.topic()).partitions();
         return environment
-                .fromSource(
-                        kafkaSource(source),
-                        WatermarkStrategy.noWatermarks(),
-                        name,
-                        RecordDeserialization.typeOf(source.type()))
-                .setParallelism(parallelism(source.topic()))
+                .fromSource(kafka, watermarks, name, RecordDeserialization.typeOf(source.type()))
+                .setParallelism(Math.max(1, Math.min(environment.getParallelism(), partitions)))
                 .uid("source-" + name);
     }
 
@@ -127,16 +128,19 @@ public final class JobWiring {
         records.sinkTo(kafkaSink(sink)).name(name + " sink").uid("sink-" + name);
     }
 
+    /** Sends records to a topic, with their customers as keys. */
+    public <T extends SpecificRecord> void writeByCustomer(DataStream<T> records, Topic topic, CustomerOf<T> customer) {
+        Class<T> type = records.getType().getTypeClass();
+        write(records, new RecordSink<>(type, topic, record -> RecordKeys.ofCustomer(customer.apply(record))));
+    }
+
+    /** The id of a record's customer. */
+    public interface CustomerOf<T> extends Function<T, String>, Serializable {}
+
     /** Connects the dead letters of all sources; call it once, when everything is read. */
     void finish() {
-        if (deadLetters.isEmpty()) {
-            return;
-        }
-        DataStream<DeadLetter> first = deadLetters.get(0);
-        for (DataStream<DeadLetter> more : deadLetters.subList(1, deadLetters.size())) {
-            first = first.union(more);
-        }
-        write(first, new RecordSink<>(DeadLetter.class, Topic.DEAD_LETTERS, letter -> null));
+        RecordSink<DeadLetter> sink = new RecordSink<>(DeadLetter.class, Topic.DEAD_LETTERS, letter -> null);
+        deadLetters.stream().reduce((first, second) -> first.union(second)).ifPresent(all -> write(all, sink));
     }
 
     /** Of every Kafka client of a job; nothing in them is a file of the machine that submits it, unless the user says so. */
@@ -148,11 +152,6 @@ public final class JobWiring {
     /** Begins with the topics' prefix, by which rights are granted. */
     private String clientName() {
         return configuration.kafka().topicPrefix() + "foreshard-" + job;
-    }
-
-    private int parallelism(Topic topic) {
-        int partitions = configuration.kafka().settings(topic).partitions();
-        return Math.max(1, Math.min(environment.getParallelism(), partitions));
     }
 
     private <T extends SpecificRecord> KafkaSource<Incoming<T>> kafkaSource(RecordSource<T> source) {
@@ -187,9 +186,13 @@ public final class JobWiring {
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
         properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));
+        RecordTypeSerializer<T> records = new RecordTypeSerializer<>(sink.type());
+        RecordSink.Keying<T> keying = sink.keying();
+        KafkaRecordSerializationSchema<T> serialization = (record, context, timestamp) ->
+                new ProducerRecord<>(topic, keying.of(record), records.codec().encode(record));
         return KafkaSink.<T>builder()
                 .setKafkaProducerConfig(properties)
-                .setRecordSerializer(new RecordSerialization<>(topic, sink))
+                .setRecordSerializer(serialization)
                 .setDeliveryGuarantee(delivery)
                 .setTransactionalIdPrefix(clientName() + "-" + topic)
                 .build();

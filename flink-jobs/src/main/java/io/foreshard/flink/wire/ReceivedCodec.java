@@ -23,7 +23,11 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public void write(Received<T> received, DataOutputView out) throws IOException {
-        writeOrigin(received.origin(), out);
+        Origin origin = received.origin();
+        out.writeUTF(origin.topic());
+        out.writeInt(origin.partition());
+        out.writeLong(origin.offset());
+        out.writeLong(origin.timestampMillis());
         WireBytes.writeNullable(received.keyOrNull(), out);
         T value = received.valueOrNull();
         out.writeBoolean(value != null);
@@ -34,20 +38,9 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     @Override
     public Received<T> read(DataInputView in) throws IOException {
-        Origin origin = readOrigin(in);
+        Origin origin = new Origin(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
         byte[] key = WireBytes.readNullable(in);
         return new Received<>(origin, key, in.readBoolean() ? records.deserialize(in) : null);
-    }
-
-    static void writeOrigin(Origin origin, DataOutputView out) throws IOException {
-        out.writeUTF(origin.topic());
-        out.writeInt(origin.partition());
-        out.writeLong(origin.offset());
-        out.writeLong(origin.timestampMillis());
-    }
-
-    static Origin readOrigin(DataInputView in) throws IOException {
-        return new Origin(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
     }
 
     @Override

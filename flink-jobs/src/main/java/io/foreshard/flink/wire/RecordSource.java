@@ -38,6 +38,11 @@ public record RecordSource<T extends SpecificRecord>(
         return new RecordSource<>(type, topic, given, timingOrNull);
     }
 
+    /** This source, with the records that fail a check sent to the dead letters. */
+    public RecordSource<T> checkedBy(RecordCheck<T> check) {
+        return decodedBy(schemas -> decoding.open(schemas).andThen(check::checked));
+    }
+
     /** This source with event time in windows; a record is too late when event time has reached the end of its window. */
     public RecordSource<T> timedBy(RecordTime<T> time, Duration disorder, Duration window) {
         long millis = window.toMillis();

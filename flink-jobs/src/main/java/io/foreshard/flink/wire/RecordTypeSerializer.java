@@ -13,7 +13,7 @@ import org.apache.flink.core.memory.DataOutputView;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the length and the single-object bytes of a record; reads those of one older version too, if it was restored. */
-final class RecordTypeSerializer<T extends SpecificRecord> extends ImmutableSerializer<T> {
+final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSerializer<T> {
 
     private static final long serialVersionUID = 7497580069524792738L;
 
@@ -29,10 +29,6 @@ final class RecordTypeSerializer<T extends SpecificRecord> extends ImmutableSeri
     RecordTypeSerializer(Class<T> type, @Nullable String writtenSchema) {
         this.type = type;
         this.writtenSchema = writtenSchema;
-    }
-
-    Class<T> type() {
-        return type;
     }
 
     RecordCodec<T> codec() {

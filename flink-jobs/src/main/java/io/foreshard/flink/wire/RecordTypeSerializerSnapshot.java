@@ -1,6 +1,7 @@
 package io.foreshard.flink.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.foreshard.schemas.codec.SingleObject;
 import java.io.IOException;
@@ -76,17 +77,10 @@ public final class RecordTypeSerializerSnapshot<T extends SpecificRecord> implem
     }
 
     private Class<T> type() {
-        return present(type);
+        return requireNonNull(type, "the snapshot was not read yet");
     }
 
     private Schema schema() {
-        return present(schema);
-    }
-
-    private static <V> V present(@Nullable V value) {
-        if (value == null) {
-            throw new IllegalStateException("the snapshot was not read yet");
-        }
-        return value;
+        return requireNonNull(schema, "the snapshot was not read yet");
     }
 }

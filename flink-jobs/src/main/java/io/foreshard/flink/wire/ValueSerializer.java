@@ -6,16 +6,12 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
 /** A {@link ValueCodec} as Flink's serializer. */
-final class ValueSerializer<T> extends ImmutableSerializer<T> {
+final class ValueSerializer<T> extends SharedSerializer<T> {
 
     private final ValueCodec<T> codec;
 
     ValueSerializer(ValueCodec<T> codec) {
         this.codec = codec;
-    }
-
-    ValueCodec<T> codec() {
-        return codec;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.foreshard.flink.wire;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -64,11 +66,7 @@ public final class ValueSerializerSnapshot<T> implements TypeSerializerSnapshot<
     }
 
     private ValueCodec<T> codec() {
-        ValueCodec<T> present = codec;
-        if (present == null) {
-            throw new IllegalStateException("the snapshot was not read yet");
-        }
-        return present;
+        return requireNonNull(codec, "the snapshot was not read yet");
     }
 
     /** Objects whose classes are in the job's jar. */

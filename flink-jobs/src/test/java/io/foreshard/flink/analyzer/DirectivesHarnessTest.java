@@ -113,9 +113,9 @@ class DirectivesHarnessTest {
     @Test
     void whatCannotBeUsedIsRefusedBeforeItGetsIntoState() {
         AnalyzerSettings settings = AnalyzerSettings.of(TestConfiguration.with(ON_TIME));
-        ParametersDecoding decoding = new ParametersDecoding(settings.topology().regions());
+        ParametersCheck check = new ParametersCheck(settings.topology().regions());
         AnalyzerParameters good = published(ON_TIME, 7);
-        assertInstanceOf(Decoded.Value.class, decoding.checked(new Decoded.Value<>(good)));
+        assertInstanceOf(Decoded.Value.class, check.checked(new Decoded.Value<>(good)));
         for (AnalyzerParameters bad : List.of(
                 AnalyzerParameters.newBuilder(good).setRoundTrips(List.of()).build(),
                 AnalyzerParameters.newBuilder(good).setPartitions(List.of()).build(),
@@ -131,7 +131,7 @@ class DirectivesHarnessTest {
                         .setWriteWeight(0)
                         .build(),
                 AnalyzerParameters.newBuilder(good).setDemandFloor(Double.NaN).build())) {
-            assertInstanceOf(Decoded.Rejected.class, decoding.checked(new Decoded.Value<>(bad)), bad::toString);
+            assertInstanceOf(Decoded.Rejected.class, check.checked(new Decoded.Value<>(bad)), bad::toString);
         }
     }
 }

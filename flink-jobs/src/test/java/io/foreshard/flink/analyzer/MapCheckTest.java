@@ -8,9 +8,10 @@ import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class MapDecodingTest {
+class MapCheckTest {
 
     @Test
     void goodChangesPassAlsoRemovedEntriesAndScopesOfTheFuture() {
@@ -36,10 +37,11 @@ class MapDecodingTest {
     }
 
     private static Decoded<ShardMapChange> check(ShardMapChange change) {
-        return MapDecoding.checked(Decoded.of(change));
+        return new MapCheck().checked(Decoded.of(change));
     }
 
-    private static ShardMapChange entry(MapScope scope, String customer, String item, String partition, long epoch) {
+    private static ShardMapChange entry(
+            MapScope scope, @Nullable String customer, @Nullable String item, @Nullable String partition, long epoch) {
         return ShardMapChange.newBuilder()
                 .setScope(scope)
                 .setCustomerId(customer)

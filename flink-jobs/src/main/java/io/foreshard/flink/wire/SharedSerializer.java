@@ -6,8 +6,8 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 import org.jspecify.annotations.Nullable;
 
-/** Base of the serializers of immutable values. Thread-safe. */
-abstract class ImmutableSerializer<T> extends TypeSerializer<T> {
+/** A serializer that threads share and that reuses no objects. Its values are immutable unless a subclass copies them. */
+abstract class SharedSerializer<T> extends TypeSerializer<T> {
 
     @Override
     public boolean isImmutableType() {
@@ -33,7 +33,7 @@ abstract class ImmutableSerializer<T> extends TypeSerializer<T> {
 
     @Override
     public T copy(T from, T reuse) {
-        return from;
+        return copy(from);
     }
 
     @Override
