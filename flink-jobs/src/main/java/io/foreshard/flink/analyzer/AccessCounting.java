@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import static java.util.Objects.requireNonNull;
 
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.wire.Received;
@@ -14,12 +13,12 @@ import org.apache.flink.metrics.Counter;
 import org.apache.flink.streaming.api.functions.ProcessFunction;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the accesses of one batch of the source by item, so that a hot item is one record, not a million. Successive accesses from one region in
  * one window are one segment; the order of segments is kept. Nothing is pending between two batches, so there is no state.
  */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal> {
 
     /** Come about once per second, also while there are no accesses. */
@@ -31,9 +30,9 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
     private static final int MAX_KNOWN = 100_000;
 
     private final long windowMillis;
-    private transient @Nullable Map<ItemAccesses, ItemAccesses> known;
-    private transient @Nullable List<ItemAccesses> accessed;
-    private transient @Nullable Counter bundles;
+    private transient Map<ItemAccesses, ItemAccesses> known;
+    private transient List<ItemAccesses> accessed;
+    private transient Counter bundles;
     private transient long nextTick;
 
     /** Of the last access: most others fall into the same window, and a division takes long. */
@@ -57,11 +56,10 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
             count(new ItemAccesses(event, access.origin(), windowEndOf(event.getTimestamp())));
             return;
         }
-        List<ItemAccesses> items = requireNonNull(accessed);
-        requireNonNull(bundles).inc(items.size());
-        items.forEach(item -> out.collect(item.take()));
-        items.clear();
-        if (requireNonNull(known).size() > MAX_KNOWN) {
+        bundles.inc(accessed.size());
+        accessed.forEach(item -> out.collect(item.take()));
+        accessed.clear();
+        if (known.size() > MAX_KNOWN) {
             known.clear();
         }
         long now = context.timerService().currentProcessingTime();
@@ -72,13 +70,13 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
     }
 
     private void count(ItemAccesses single) {
-        ItemAccesses item = requireNonNull(known).putIfAbsent(single, single);
+        ItemAccesses item = known.putIfAbsent(single, single);
         if (item == null) {
-            requireNonNull(accessed).add(single);
+            accessed.add(single);
             return;
         }
         if (item.isEmpty()) {
-            requireNonNull(accessed).add(item);
+            accessed.add(item);
         }
         item.add(single);
     }

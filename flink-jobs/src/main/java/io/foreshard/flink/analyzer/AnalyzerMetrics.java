@@ -12,14 +12,18 @@ final class AnalyzerMetrics {
     final Counter scores;
     final Counter runs;
     final Counter anomalies;
+    /** Something was learned from what lies too far back to be published. */
     final Counter suppressed;
+    /** An access was older than everything that is remembered, and changed nothing. */
     final Counter olderThanHistory;
+
     final Counter newItems;
     final Counter forgottenItems;
 
     /** Spent at windows' ends: closing them, forecasts, scores. */
     final Counter forecastNanos;
 
+    /** There is no score, since the home is not in the configured topology. */
     final Counter unknownHomes;
 
     AnalyzerMetrics(MetricGroup group) {

@@ -30,14 +30,14 @@ record CustomerVisit(
         }
         item.pending().addAll(segments);
         if (!evaluation.isBacklog(segments, moment) || item.pending().size() > MAX_PENDING) {
-            countPending(item, context(itemId, item, rule));
+            countPending(context(itemId, item, rule));
         }
         customer.put(itemId, item, evaluation.dueAfter(segments, before, moment));
         results.metrics().forgottenItems.inc(customer.limitTo(maximumItems));
     }
 
-    private void countPending(TrackedItem item, ItemContext context) {
-        List<AccessSegment> pending = item.takePending(Long.MAX_VALUE);
+    private void countPending(ItemContext context) {
+        List<AccessSegment> pending = context.tracked().takePending(Long.MAX_VALUE);
         if (!pending.isEmpty()) {
             evaluation.onAccesses(context, pending);
         }
@@ -61,7 +61,7 @@ record CustomerVisit(
         if (due != null) {
             TrackedItem item = item(itemId);
             if (!item.pending().isEmpty()) {
-                countPending(item, context(itemId, item, rule));
+                countPending(context(itemId, item, rule));
                 customer.put(itemId, item, due);
             }
         }
@@ -79,7 +79,7 @@ record CustomerVisit(
         for (String itemId : customer.itemIds()) {
             Due due = requireNonNull(customer.dueOf(itemId));
             TrackedItem item = item(itemId);
-            countPending(item, context(itemId, item, before));
+            countPending(context(itemId, item, before));
             evaluation.onHomeChange(context(itemId, item, rule));
             customer.put(itemId, item, due);
         }

@@ -51,15 +51,15 @@ final class Directives {
         return settings;
     }
 
-    /** Whether no rule as new as this one is known. */
-    boolean isNew(ShardMapChange change) throws Exception {
+    /** Uses a rule from now on; false if one as new is known. */
+    boolean take(ShardMapChange change) throws Exception {
         ShardMapChange known = rules.get(ONLY);
-        return known == null || known.getRevision() < change.getRevision();
-    }
-
-    void take(ShardMapChange change) throws Exception {
+        if (known != null && known.getRevision() >= change.getRevision()) {
+            return false;
+        }
         rules.put(ONLY, change);
         rule = ruleOf(change);
+        return true;
     }
 
     /** Uses parameters from now on; false if newer ones are known. */

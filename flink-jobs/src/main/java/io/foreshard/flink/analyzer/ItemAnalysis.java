@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import static java.util.Objects.requireNonNull;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.wire.RecordType;
@@ -16,7 +15,6 @@ import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The analysis, keyed by customer: accesses and map entries come in by key, the default rule and what operators published by broadcast; scores go
@@ -25,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Nothing waits for the shard map, since counting needs no home: a score before the rule was read is published for the rule over the configured
  * partitions, and again for the true home as soon as that is known.
  */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, Directive, MobilityScore>
         implements CheckpointedFunction {
 
@@ -33,13 +32,13 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
             new OutputTag<>("anomalies", RecordType.ofRecord(AccessAnomaly.class));
 
     private final AnalyzerSettings settings;
-    private transient @Nullable ListState<RegionSnapshot> profileState;
-    private transient @Nullable RegionProfiles profiles;
-    private transient @Nullable Directives directives;
-    private transient @Nullable ItemEvaluation evaluation;
-    private transient Customer.@Nullable Store customers;
-    private transient @Nullable CustomerHomes homes;
-    private transient @Nullable AnalyzerMetrics metrics;
+    private transient ListState<RegionSnapshot> profileState;
+    private transient RegionProfiles profiles;
+    private transient Directives directives;
+    private transient ItemEvaluation evaluation;
+    private transient Customer.Store customers;
+    private transient CustomerHomes homes;
+    private transient AnalyzerMetrics metrics;
 
     /** End of the window in which customers without a timer were looked for; {@link Long#MAX_VALUE} once there are none. */
     private transient long searchedUpTo;
@@ -60,7 +59,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
-        requireNonNull(profileState).update(requireNonNull(profiles).snapshot(instance()));
+        profileState.update(profiles.snapshot(instance()));
     }
 
     private int instance() {
@@ -77,10 +76,10 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     @Override
     public void processElement(Signal signal, ReadOnlyContext context, Collector<MobilityScore> out) throws Exception {
-        CustomerVisit visit = visit(signal.customerId(), context, new Results(out, context::output, metrics()));
+        CustomerVisit visit = visit(signal.customerId(), context, out);
         visit.closeWindows(); // of a customer without a timer
         if (signal instanceof Signal.Accesses accesses) {
-            metrics().count(accesses.segments());
+            metrics.count(accesses.segments());
             visit.onAccesses(accesses.itemId(), accesses.segments());
         } else if (signal instanceof Signal.MapChange change) {
             visit.onMapChange(change.change());
@@ -90,7 +89,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     @Override
     public void onTimer(long timestamp, OnTimerContext context, Collector<MobilityScore> out) throws Exception {
-        CustomerVisit visit = visit(context.getCurrentKey(), context, new Results(out, context::output, metrics()));
+        CustomerVisit visit = visit(context.getCurrentKey(), context, out);
         visit.customer().timerFired();
         if (visit.moment().endOfTime()) {
             visit.countAllPending();
@@ -104,13 +103,11 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     @Override
     public void processBroadcastElement(Directive directive, Context context, Collector<MobilityScore> out)
             throws Exception {
-        Directives known = requireNonNull(directives);
-        if (directive instanceof Directive.Rule rule && known.isNew(rule.change())) {
-            DefaultRule before = known.rule();
-            known.take(rule.change());
+        DefaultRule before = directives.rule();
+        if (directive instanceof Directive.Rule rule && directives.take(rule.change())) {
             forEachCustomer(context, out, visit -> visit.onNewRule(before));
-        } else if (directive instanceof Directive.Parameters given && known.take(given.parameters())) {
-            evaluation = new ItemEvaluation(known.settings(), requireNonNull(profiles));
+        } else if (directive instanceof Directive.Parameters given && directives.take(given.parameters())) {
+            evaluation = new ItemEvaluation(directives.settings(), profiles);
             forEachCustomer(context, out, CustomerVisit::advance);
             searchedUpTo = Long.MIN_VALUE;
         } else if (directive instanceof Directive.Tick) {
@@ -124,7 +121,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
      */
     private void closeWindowsWithoutTimer(Context context, Collector<MobilityScore> out) throws Exception {
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
-        long windowEnd = evaluation().endOfOpenWindow(moment);
+        long windowEnd = evaluation.endOfOpenWindow(moment);
         if (!moment.watermarkKnown() || windowEnd <= searchedUpTo) {
             return;
         }
@@ -145,35 +142,24 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     /** Timers cannot be set here. */
     private void forEachCustomer(Context context, Collector<MobilityScore> out, Work work) throws Exception {
-        Results results = new Results(out, context::output, metrics());
+        Results results = new Results(out, context::output, metrics);
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
         context.applyToKeyedState(Customer.AGENDA, (customerId, agenda) -> work.on(visit(customerId, moment, results)));
     }
 
-    private CustomerVisit visit(String customerId, ReadOnlyContext context, Results results) throws Exception {
-        return visit(customerId, moment(context.currentWatermark(), context.currentProcessingTime()), results);
+    private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<MobilityScore> out)
+            throws Exception {
+        Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
+        return visit(customerId, moment, new Results(out, context::output, metrics));
     }
 
     private CustomerVisit visit(String customerId, Moment moment, Results results) throws Exception {
-        return new CustomerVisit(
-                requireNonNull(customers).get(customerId),
-                moment,
-                results,
-                evaluation(),
-                requireNonNull(homes),
-                requireNonNull(directives).rule(),
-                settings.analyzer().maximumItemsPerCustomer());
+        int maximumItems = settings.analyzer().maximumItemsPerCustomer();
+        Customer customer = customers.get(customerId);
+        return new CustomerVisit(customer, moment, results, evaluation, homes, directives.rule(), maximumItems);
     }
 
     private Moment moment(long watermark, long processingTime) {
         return new Moment(watermark, settings.timeScale().toEventMillis(processingTime));
-    }
-
-    private ItemEvaluation evaluation() {
-        return requireNonNull(evaluation, "state is initialized first");
-    }
-
-    private AnalyzerMetrics metrics() {
-        return requireNonNull(metrics, "records come after the function is opened");
     }
 }

@@ -10,4 +10,8 @@ record ItemContext(ItemId id, TrackedItem tracked, Home home, Moment moment, Res
     ItemState state() {
         return tracked.state;
     }
+
+    AnalyzerMetrics metrics() {
+        return results.metrics();
+    }
 }

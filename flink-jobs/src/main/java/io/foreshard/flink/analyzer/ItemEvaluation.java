@@ -101,7 +101,7 @@ final class ItemEvaluation {
         }
         long due = windows.endOf(windows.indexOf(earliest));
         if (moment.watermarkKnown()) {
-            due = Math.max(due, windows.endOf(windows.indexOf(moment.watermark() + 1)));
+            due = Math.max(due, endOfOpenWindow(moment));
         }
         if (before == null) {
             return new Due(due, latest);
@@ -124,7 +124,7 @@ final class ItemEvaluation {
         Accesses accesses = new Accesses(region, first, segment.lastMillis(), segment.reads(), segment.writes());
         AccessFacts facts = analyzer.onAccesses(item.state(), accesses, profiles.of(region));
         if (facts.tooLate()) {
-            item.results().olderThanHistory();
+            item.metrics().olderThanHistory.inc();
             return;
         }
         facts.run().ifPresent(runs::changed);
@@ -144,27 +144,22 @@ final class ItemEvaluation {
 
     private void publish(ItemContext item, AccessFacts facts, AccessSegment segment) {
         long time = segment.lastMillis();
-        Results results = item.results();
         if (lags(time, item.moment())) {
-            results.suppressed();
+            item.metrics().suppressed.inc();
             return;
         }
-        facts.anomalies()
-                .forEach(anomaly ->
-                        results.anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, causeOf(item.state(), anomaly))));
+        for (Anomaly anomaly : facts.anomalies()) {
+            item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, causeOf(item.state(), anomaly)));
+        }
         if (!knows(item.home())) {
-            results.unknownHome();
+            item.metrics().unknownHomes.inc();
             return;
         }
         String cause = facts.newItem()
                 ? segment.place()
                 : scoreCauseOf(item.state(), facts.anomalies().get(0));
-        score(
-                item,
-                outlook(item, time),
-                facts.newItem() ? ScoreTrigger.NEW : ScoreTrigger.ANOMALY,
-                cause,
-                windows.startOf(windows.indexOf(time)));
+        ScoreTrigger trigger = facts.newItem() ? ScoreTrigger.NEW : ScoreTrigger.ANOMALY;
+        score(item, outlook(item, time), trigger, cause, windows.startOf(windows.indexOf(time)));
     }
 
     private Outlook outlook(ItemContext item, long eventTimeMillis) {
@@ -174,7 +169,7 @@ final class ItemEvaluation {
     private void score(ItemContext item, Outlook outlook, ScoreTrigger trigger, String cause, long windowEnd) {
         Assessment assessment = analyzer.assess(item.state(), outlook, topology, trigger);
         item.results().score(AnalyzerRecords.score(item.id(), assessment, cause));
-        item.tracked().publish(LastScore.of(assessment, windowEnd));
+        item.tracked().published = LastScore.of(assessment, windowEnd);
     }
 
     private static String scoreCauseOf(ItemState item, Anomaly anomaly) {
@@ -213,11 +208,11 @@ final class ItemEvaluation {
         anomalies.addAll(closeWindows(item, windows.indexOf(windowEndMillis)));
         Moment moment = item.moment();
         if (lags(windowEndMillis, moment)) {
-            item.results().suppressed();
+            item.metrics().suppressed.inc();
             return due.at(Math.max(windowEndMillis + windows.millis(), firstPublished(moment)));
         }
         if (!knows(item.home())) {
-            item.results().unknownHome();
+            item.metrics().unknownHomes.inc();
             return due.at(windowEndMillis + refreshMillis);
         }
         long time = windowEndMillis + latenessMillis;
@@ -231,7 +226,7 @@ final class ItemEvaluation {
 
     /** Publishes the score for a new home immediately, if one was published for another. */
     void onHomeChange(ItemContext item) {
-        LastScore last = item.tracked().published().orElse(null);
+        LastScore last = item.tracked().published;
         if (last == null || last.home().equals(item.home())) {
             return;
         }
@@ -242,9 +237,9 @@ final class ItemEvaluation {
             time = Math.max(time, moment.watermark() + 1 + latenessMillis);
         }
         if (!knows(item.home())) {
-            item.results().unknownHome();
+            item.metrics().unknownHomes.inc();
         } else if (lags(time, moment)) {
-            item.results().suppressed();
+            item.metrics().suppressed.inc();
         } else {
             String cause = AnalyzerRecords.homeCause(item.home());
             score(item, outlook(item, time), ScoreTrigger.SCHEDULED, cause, last.windowEndMillis());
@@ -273,7 +268,7 @@ final class ItemEvaluation {
         if (open >= upTo) {
             return List.of();
         }
-        item.results().closed(upTo - open);
+        item.metrics().windowsClosed.inc(upTo - open);
         List<Anomaly> anomalies = analyzer.closeWindows(item.state(), upTo, profiles);
         if (anomalies.isEmpty()) {
             return anomalies;
@@ -289,7 +284,7 @@ final class ItemEvaluation {
 
     /** Whether a reader would notice the difference, or the last score is old. */
     private boolean isNews(ItemContext item, Outlook outlook, long windowEndMillis) {
-        LastScore last = item.tracked().published().orElse(null);
+        LastScore last = item.tracked().published;
         return last == null
                 || last.differsFrom(outlook, item.home())
                 || windowEndMillis - last.windowEndMillis() >= refreshMillis;

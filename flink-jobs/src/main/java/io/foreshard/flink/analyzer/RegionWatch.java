@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import static java.util.Objects.requireNonNull;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.AnomalyKind;
@@ -15,8 +14,6 @@ import java.util.TreeMap;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
-import org.apache.flink.api.common.typeinfo.TypeInformation;
-import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
@@ -24,14 +21,14 @@ import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.co.CoProcessFunction;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Folds the anomalies of many items of a region into alarms of the region: anomalies pass through, those that are part of an alarm marked with its
  * id; alarms go out beside them. One instance sees all: anomalies are few. Ticks let time pass, whether there are anomalies or not.
  */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, AccessAnomaly>
-        implements CheckpointedFunction, ResultTypeQueryable<AccessAnomaly> {
+        implements CheckpointedFunction {
 
     static final OutputTag<RegionAlarm> ALARMS =
             new OutputTag<>("region-alarms", RecordType.ofRecord(RegionAlarm.class));
@@ -41,16 +38,11 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
 
     private final AnalyzerSettings settings;
     private final Map<Region, RegionAlarms> regions = new TreeMap<>();
-    private transient @Nullable ListState<RegionSnapshot> stored;
-    private transient @Nullable Counter alarms;
+    private transient ListState<RegionSnapshot> stored;
+    private transient Counter alarms;
 
     RegionWatch(AnalyzerSettings settings) {
         this.settings = settings;
-    }
-
-    @Override
-    public TypeInformation<AccessAnomaly> getProducedType() {
-        return RecordType.ofRecord(AccessAnomaly.class);
     }
 
     @Override
@@ -67,7 +59,7 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
         List<RegionSnapshot> snapshots = new ArrayList<>();
         regions.forEach((region, kept) -> snapshots.add(new RegionSnapshot(region.name(), 0, kept.toBytes())));
-        requireNonNull(stored).update(snapshots);
+        stored.update(snapshots);
     }
 
     @Override
@@ -113,7 +105,7 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
     }
 
     private void publish(io.foreshard.core.anomaly.RegionAlarm alarm, Context context) {
-        requireNonNull(alarms).inc();
+        alarms.inc();
         context.output(ALARMS, AnalyzerRecords.regionAlarm(alarm));
     }
 }

@@ -30,24 +30,4 @@ record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetr
         metrics.scores.inc();
         scores.collect(score);
     }
-
-    /** Something was learned from what lies too far back to be published. */
-    void suppressed() {
-        metrics.suppressed.inc();
-    }
-
-    /** An access was older than everything that is remembered, and changed nothing. */
-    void olderThanHistory() {
-        metrics.olderThanHistory.inc();
-    }
-
-    /** Windows of one item ended. */
-    void closed(long windows) {
-        metrics.windowsClosed.inc(windows);
-    }
-
-    /** There is no score, since the home is not in the configured topology. */
-    void unknownHome() {
-        metrics.unknownHomes.inc();
-    }
 }

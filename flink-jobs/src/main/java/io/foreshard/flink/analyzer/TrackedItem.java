@@ -9,7 +9,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,11 @@ final class TrackedItem {
     private static final int USUAL_BYTES = 256;
 
     final ItemState state;
-    private @Nullable LastScore published;
+
+    /** Null before the first score. */
+    @Nullable
+    LastScore published;
+
     private List<AccessSegment> pending = new ArrayList<>(0);
 
     TrackedItem() {
@@ -36,15 +39,6 @@ final class TrackedItem {
     private TrackedItem(ItemState state, @Nullable LastScore published) {
         this.state = state;
         this.published = published;
-    }
-
-    /** The last published score; empty if there was none. */
-    Optional<LastScore> published() {
-        return Optional.ofNullable(published);
-    }
-
-    void publish(LastScore score) {
-        published = score;
     }
 
     List<AccessSegment> pending() {
