@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.schemas.AccessEvent;

@@ -1,7 +1,6 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.Decoded;
@@ -10,9 +9,9 @@ import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What an access must be beyond its encoding: an item identity, a region of the topology, a time that can be true. One with a
@@ -24,8 +23,12 @@ final class AccessValidation {
     private static final Instant EARLIEST = Instant.parse("2000-01-01T00:00:00Z");
 
     private static final long EARLIEST_MILLIS = EARLIEST.toEpochMilli();
+    private static final int REGION_FIELD =
+            AccessEvent.getClassSchema().getField("region").pos();
 
-    private final Set<String> regions;
+    /** One object for each name: counting compares the regions of successive accesses, and would wait for memory to compare two copies. */
+    private final Map<String, String> regions = new HashMap<>();
+
     private final TimeScale timeScale;
     private final Duration futureTolerance;
     private final InstantSource clock;
@@ -34,30 +37,31 @@ final class AccessValidation {
     private long latestPossible = Long.MIN_VALUE;
 
     AccessValidation(AnalyzerSettings settings, InstantSource clock) {
-        this.regions = settings.topology().regions().stream().map(Region::name).collect(Collectors.toUnmodifiableSet());
+        settings.topology().regions().forEach(region -> regions.put(region.name(), region.name()));
         this.timeScale = settings.timeScale();
         this.futureTolerance = settings.futureTolerance();
         this.clock = clock;
     }
 
     Decoded<AccessEvent> check(Decoded<AccessEvent> decoded) {
-        return decoded instanceof Decoded.Value<AccessEvent> good ? checked(good.value()) : decoded;
-    }
-
-    private Decoded<AccessEvent> checked(AccessEvent event) {
+        if (!(decoded instanceof Decoded.Value<AccessEvent> good)) {
+            return decoded;
+        }
+        AccessEvent event = good.value();
         Optional<String> identity = ItemId.violation(event.getCustomerId(), event.getItemId());
         if (identity.isPresent()) {
             return Decoded.rejected(RejectionReason.INVALID_IDENTITY, identity.get());
         }
-        if (!regions.contains(event.getRegion())) {
+        String region = regions.get(event.getRegion());
+        if (region == null) {
             return Decoded.rejected(
                     RejectionReason.UNKNOWN_REGION,
                     "region '" + shortened(event.getRegion()) + "' is not one of "
-                            + regions.stream().sorted().toList());
+                            + regions.keySet().stream().sorted().toList());
         }
-        return absurdity(event.getTimestamp())
-                .<Decoded<AccessEvent>>map(detail -> Decoded.rejected(RejectionReason.ABSURD_TIMESTAMP, detail))
-                .orElseGet(() -> Decoded.of(event));
+        event.put(REGION_FIELD, region); // still part of decoding: nothing else has the record yet
+        Optional<String> absurdity = absurdity(event.getTimestamp());
+        return absurdity.isEmpty() ? decoded : Decoded.rejected(RejectionReason.ABSURD_TIMESTAMP, absurdity.get());
     }
 
     private Optional<String> absurdity(long timestamp) {

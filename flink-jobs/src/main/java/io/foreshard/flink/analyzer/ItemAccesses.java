@@ -47,8 +47,7 @@ final class ItemAccesses {
 
     /** Adds a single access that came later. */
     void add(ItemAccesses next) {
-        boolean sameRegion = region.equals(next.region);
-        if (sameRegion && windowEndMillis == next.windowEndMillis && !isEmpty()) {
+        if (region.equals(next.region) && windowEndMillis == next.windowEndMillis && !isEmpty()) {
             lastMillis = Math.max(lastMillis, next.lastMillis);
             reads += next.reads;
             writes += next.writes;
@@ -58,7 +57,7 @@ final class ItemAccesses {
             earlier = earlier.isEmpty() ? new ArrayList<>() : earlier;
             earlier.add(last());
         }
-        region = sameRegion ? region : next.region;
+        region = next.region;
         windowEndMillis = next.windowEndMillis;
         firstMillis = next.firstMillis;
         lastMillis = next.lastMillis;

@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;

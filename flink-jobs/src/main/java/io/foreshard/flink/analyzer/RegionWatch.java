@@ -1,6 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.AnomalyKind;
 import io.foreshard.core.anomaly.RegionAlarms;
