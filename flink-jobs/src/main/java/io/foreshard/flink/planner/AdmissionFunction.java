@@ -1,7 +1,5 @@
 package io.foreshard.flink.planner;
 
-import static java.util.Objects.requireNonNull;
-
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -10,9 +8,8 @@ import java.util.List;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.state.OperatorStateStore;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
-import org.apache.flink.api.common.typeinfo.TypeInformation;
-import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
@@ -21,17 +18,16 @@ import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.co.KeyedCoProcessFunction;
 import org.apache.flink.util.Collector;
-import org.apache.flink.util.OutputTag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Admits requests as far as credits reach, those with the highest benefit first. Runs once, under one key, so that the requests of the whole cluster
  * are ranked against each other, over an interval of clock time. What does not fit or expires is refused with an event, with which the item stops
  * waiting.
  */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AdmissionFunction
         extends KeyedCoProcessFunction<Integer, MigrationRequest, MigrationEvent, MigrationRequest>
-        implements CheckpointedFunction, ResultTypeQueryable<MigrationRequest> {
+        implements CheckpointedFunction {
 
     private static final long serialVersionUID = 1L;
 
@@ -39,45 +35,34 @@ final class AdmissionFunction
     private static final long INTERVAL_MILLIS = 200;
 
     private final PlannerSettings settings;
-    private final OutputTag<MigrationEvent> refusals;
 
-    private transient @Nullable AdmissionDesk desk;
-    private transient @Nullable ListState<byte[]> credits;
-    private transient @Nullable ListState<MigrationRequest> waiting;
-    private transient @Nullable Counter admitted;
-    private transient @Nullable Counter refused;
+    private transient AdmissionDesk desk;
+    private transient ListState<byte[]> credits;
+    private transient ListState<MigrationRequest> waiting;
+    private transient Counter admitted;
+    private transient Counter refused;
 
     /** Requests without a credit when they were ranked last. */
     private transient int heldBack;
 
-    AdmissionFunction(PlannerSettings settings, OutputTag<MigrationEvent> refusals) {
+    AdmissionFunction(PlannerSettings settings) {
         this.settings = settings;
-        this.refusals = refusals;
-    }
-
-    @Override
-    public TypeInformation<MigrationRequest> getProducedType() {
-        return RecordType.ofRecord(MigrationRequest.class);
     }
 
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
-        ListState<byte[]> stored = context.getOperatorStateStore()
-                .getListState(
-                        new ListStateDescriptor<>("credits", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
-        ListState<MigrationRequest> requests = context.getOperatorStateStore()
-                .getListState(new ListStateDescriptor<>("waiting", RecordType.ofRecord(MigrationRequest.class)));
-        AdmissionDesk restored = new AdmissionDesk(settings);
-        restored.restore(stored.get(), requests.get());
-        credits = stored;
-        waiting = requests;
-        desk = restored;
+        OperatorStateStore state = context.getOperatorStateStore();
+        credits = state.getListState(
+                new ListStateDescriptor<>("credits", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+        waiting = state.getListState(new ListStateDescriptor<>("waiting", RecordType.ofRecord(MigrationRequest.class)));
+        desk = new AdmissionDesk(settings);
+        desk.restore(credits.get(), waiting.get());
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
-        requireNonNull(credits).update(List.of(desk().creditBytes()));
-        requireNonNull(waiting).update(List.copyOf(desk().waiting()));
+        credits.update(List.of(desk.creditBytes()));
+        waiting.update(List.copyOf(desk.waiting()));
     }
 
     @Override
@@ -85,25 +70,21 @@ final class AdmissionFunction
         MetricGroup metrics = getRuntimeContext().getMetricGroup();
         admitted = metrics.counter("plannerRequestsAdmitted");
         refused = metrics.counter("plannerRequestsRefused");
-        metrics.gauge("plannerRequestsWaiting", () -> desk().waiting().size());
+        metrics.gauge("plannerRequestsWaiting", () -> desk.waiting().size());
         metrics.addGroup("limit", AdmissionDesk.LIMIT).gauge("plannerRequestsHeldBack", () -> heldBack);
-    }
-
-    private AdmissionDesk desk() {
-        return requireNonNull(desk, "state is initialized first");
     }
 
     @Override
     public void processElement1(MigrationRequest request, Context context, Collector<MigrationRequest> out) {
         Instant clock = Instant.ofEpochMilli(context.timerService().currentProcessingTime());
-        refuse(desk().offer(request, clock), context);
+        refuse(desk.offer(request, clock), context);
         scheduleAdmission(context.timerService());
     }
 
     @Override
     public void processElement2(MigrationEvent event, Context context, Collector<MigrationRequest> out) {
-        desk().onEvent(event);
-        if (!desk().waiting().isEmpty()) {
+        desk.onEvent(event);
+        if (!desk.waiting().isEmpty()) {
             scheduleAdmission(context.timerService());
         }
     }
@@ -112,19 +93,19 @@ final class AdmissionFunction
     public void onTimer(long timestamp, OnTimerContext context, Collector<MigrationRequest> out) {
         // Not the timer's own time: after a stall it lies in the past.
         Instant clock = Instant.ofEpochMilli(context.timerService().currentProcessingTime());
-        AdmissionDesk.Outcome outcome = desk().admit(clock);
+        AdmissionDesk.Outcome outcome = desk.admit(clock);
         outcome.admitted().forEach(out::collect);
-        requireNonNull(admitted).inc(outcome.admitted().size());
+        admitted.inc(outcome.admitted().size());
         refuse(outcome.refused(), context);
-        heldBack = desk().waiting().size();
+        heldBack = desk.waiting().size();
         if (heldBack > 0) {
             scheduleAdmission(context.timerService());
         }
     }
 
     private void refuse(List<MigrationEvent> events, Context context) {
-        events.forEach(event -> context.output(refusals, event));
-        requireNonNull(refused).inc(events.size());
+        events.forEach(event -> context.output(PlannerGraph.REFUSALS, event));
+        refused.inc(events.size());
     }
 
     /** At the end of the current interval; timers for the same time are one. */

@@ -1,5 +1,7 @@
 package io.foreshard.flink.planner;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.foreshard.core.ItemId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +79,16 @@ final class CustomerItems {
             items.remove(itemId);
             count.update(size() - 1);
         }
-        clearIfEmpty(timers);
+        if (size() == 0) {
+            Long set = timer.value();
+            if (set != null) {
+                timers.deleteEventTimeTimer(set);
+            }
+            timer.clear();
+            count.clear();
+            recentIds.clear();
+            items.clear();
+        }
     }
 
     /** All items but one. */
@@ -115,8 +126,7 @@ final class CustomerItems {
     }
 
     private int size() throws Exception {
-        Integer known = count.value();
-        return known == null ? 0 : known;
+        return requireNonNullElse(count.value(), 0);
     }
 
     private void armNoLaterThan(long eventMillis, TimerService timers) throws Exception {
@@ -129,19 +139,5 @@ final class CustomerItems {
         }
         timers.registerEventTimeTimer(eventMillis);
         timer.update(eventMillis);
-    }
-
-    private void clearIfEmpty(TimerService timers) throws Exception {
-        if (size() > 0) {
-            return;
-        }
-        Long set = timer.value();
-        if (set != null) {
-            timers.deleteEventTimeTimer(set);
-        }
-        timer.clear();
-        count.clear();
-        recentIds.clear();
-        items.clear();
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
@@ -8,72 +7,45 @@ import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.MigrationOutcome;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MobilityScore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Applies records about one item to its placement, and returns the decisions. Stateless. */
-final class ItemIntake {
-
-    private final Topology topology;
-    private final PlacementDecider decider;
-
-    ItemIntake(Topology topology, PlacementDecider decider) {
-        this.topology = topology;
-        this.decider = decider;
-    }
+record ItemIntake(Topology topology, PlacementDecider decider) {
 
     /**
      * A new item; empty if the record does not name its home. Entries of the map and migrations create none: the item's next access
      * will, with the home that the analyzer knows by then.
      */
-    Optional<PlannedItem> begin(ItemId item, PlannerRecord record, long eventMillis) {
+    Optional<PlannedItem> begin(PlannerRecord record, long eventMillis) {
+        ItemId item = new ItemId(record.customerId(), record.itemId());
         Instant now = Instant.ofEpochMilli(eventMillis);
-        return homeIn(record)
+        return record.home()
                 .flatMap(home -> topology.regionOf(home.partition())
                         .map(region -> new PlannedItem(ItemPlacement.create(item, home, region, now), now)));
     }
 
     List<PlacementDecision> take(PlannedItem item, PlannerRecord record, Instant now) {
         List<PlacementDecision> decisions = new ArrayList<>();
-        homeIn(record).ifPresent(home -> decisions.addAll(decider.onHomeChanged(item.placement(), home, now)));
-        decisions.addAll(
-                switch (record.kind()) {
-                    case SCORE -> decider.onScore(item.placement(), Observations.of(record.score()), now);
-                    case RUN -> decider.onRun(item.placement(), Observations.of(record.run()), now);
-                    case ANOMALY ->
-                        Observations.of(record.anomaly())
-                                .map(anomaly -> decider.onAnomaly(item.placement(), anomaly, now))
-                                .orElse(List.of());
-                    case MIGRATION -> onMigration(item, record.migration(), now);
-                    case MAP_CHANGE, POLICY, STATUS -> List.<PlacementDecision>of();
-                });
+        record.home().ifPresent(home -> decisions.addAll(decider.onHomeChanged(item.placement(), home, now)));
+        if (record.value() instanceof MobilityScore score) {
+            decisions.addAll(decider.onScore(item.placement(), Observations.of(score), now));
+        } else if (record.value() instanceof AccessRun run) {
+            item.accessed();
+            decisions.addAll(decider.onRun(item.placement(), Observations.of(run), now));
+        } else if (record.value() instanceof AccessAnomaly anomaly) {
+            Observations.of(anomaly)
+                    .ifPresent(known -> decisions.addAll(decider.onAnomaly(item.placement(), known, now)));
+        } else if (record.value() instanceof MigrationEvent event) {
+            decisions.addAll(onMigration(item, event, now));
+        }
         return decisions;
-    }
-
-    /** The home that a record names; a newer one than is known is news, whichever topic brings it first. */
-    private static Optional<Home> homeIn(PlannerRecord record) {
-        return switch (record.kind()) {
-            case SCORE ->
-                Observations.home(
-                        record.score().getHomePartition(), record.score().getHomeEpoch());
-            case RUN ->
-                Observations.home(record.run().getHomePartition(), record.run().getHomeEpoch());
-            case MAP_CHANGE ->
-                Observations.home(
-                        record.mapChange().getPartition(), record.mapChange().getEpoch());
-            case MIGRATION -> committed(record.migration());
-            case ANOMALY, POLICY, STATUS -> Optional.empty();
-        };
-    }
-
-    private static Optional<Home> committed(MigrationEvent event) {
-        return switch (event.getState()) {
-            case COMMITTED -> Observations.home(event.getTargetPartition(), event.getEpoch());
-            default -> Optional.empty();
-        };
     }
 
     /** Only the end of the request that the item waits for matters. */

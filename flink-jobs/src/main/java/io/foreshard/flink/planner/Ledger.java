@@ -7,6 +7,7 @@ import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
 import io.foreshard.core.placement.RegionPrices;
 import io.foreshard.core.placement.Stay;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import java.time.Instant;
@@ -38,10 +39,8 @@ final class Ledger {
                     .move(home, item.predictedMillis(), item.placement().demand(), prices, now);
             entries.add(entry(item, over));
         }
-        if (record.kind() == PlannerRecord.Kind.RUN) {
-            item.book()
-                    .observe(Observations.of(record.run()), prices, now)
-                    .ifPresent(part -> entries.add(entry(item, part)));
+        if (record.value() instanceof AccessRun run) {
+            item.book().observe(Observations.of(run), prices, now).ifPresent(part -> entries.add(entry(item, part)));
         }
         return entries;
     }

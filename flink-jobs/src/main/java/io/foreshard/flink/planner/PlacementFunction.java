@@ -9,10 +9,7 @@ import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
-import io.foreshard.core.placement.Population;
-import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.PrefetchHint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -20,15 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.api.common.functions.OpenContext;
-import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction;
 import org.apache.flink.util.Collector;
-import org.apache.flink.util.OutputTag;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for the items of one customer: takes every record about them in order, and looks at them again when their ticks
@@ -36,95 +30,60 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While event time lags the clock by more than a bound it learns and emits nothing.
  */
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class PlacementFunction
         extends KeyedBroadcastProcessFunction<String, PlannerRecord, PlannerRecord, MigrationRequest>
         implements CheckpointedFunction {
 
     private static final long serialVersionUID = 1L;
 
-    /** Ticks that event time may have passed unnoticed; after more of them all but the latest are left out, and a stall is made up. */
-    private static final int TICKS_MADE_UP = 1;
-
     private final PlannerSettings settings;
-    private final OutputTag<PrefetchHint> hints;
-    private final OutputTag<LedgerEntry> entries;
 
-    private transient @Nullable PopulationState population;
-    private transient @Nullable Desk desk;
+    private transient PopulationState population;
+    private transient OperatorDemands demands;
+    private transient CustomerItems items;
+    private transient PlacementDecider decider;
+    private transient ItemIntake intake;
+    private transient GroupMoves groups;
+    private transient Ledger ledger;
+    private transient PlannerMetrics metrics;
 
-    /** What one task works with. */
-    private record Desk(
-            CustomerItems items,
-            OperatorDemands demands,
-            PlacementDecider decider,
-            ItemIntake intake,
-            GroupMoves groups,
-            Ledger ledger,
-            PlannerMetrics metrics) {}
-
-    PlacementFunction(PlannerSettings settings, OutputTag<PrefetchHint> hints, OutputTag<LedgerEntry> entries) {
+    PlacementFunction(PlannerSettings settings) {
         this.settings = settings;
-        this.hints = hints;
-        this.entries = entries;
     }
 
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
-        population = new PopulationState(
-                getRuntimeContext().getTaskInfo().getIndexOfThisSubtask(),
-                getRuntimeContext().getTaskInfo().getNumberOfParallelSubtasks(),
-                context);
+        population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
+        demands = new OperatorDemands(settings, context.getOperatorStateStore());
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
-        requireNonNull(population, "state is initialized first").snapshot();
+        population.snapshot();
     }
 
     @Override
     public void open(OpenContext context) {
-        RuntimeContext runtime = getRuntimeContext();
-        OperatorDemands demands = new OperatorDemands(
-                settings.topology(), settings.controlGroup(), settings.planner().capacityHeadroom());
-        Population learned =
-                requireNonNull(population, "state is initialized first").population();
-        PlacementDecider decider = PlacementDecider.of(settings.placement(), demands.constraints(), learned);
-        PlannerMetrics metrics = new PlannerMetrics(runtime.getMetricGroup());
-        desk = new Desk(
-                new CustomerItems(runtime, settings.itemTimeToLive(), settings.maximumItems()),
-                demands,
-                decider,
-                new ItemIntake(settings.topology(), decider),
-                new GroupMoves(settings.placement(), demands.constraints()),
-                new Ledger(settings, learned, metrics),
-                metrics);
-    }
-
-    private Desk desk() {
-        return requireNonNull(desk, "records come after the function is opened");
+        items = new CustomerItems(getRuntimeContext(), settings.itemTimeToLive(), settings.maximumItems());
+        decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population());
+        intake = new ItemIntake(settings.topology(), decider);
+        groups = new GroupMoves(settings.placement(), demands.constraints());
+        metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());
+        ledger = new Ledger(settings, population.population(), metrics);
     }
 
     @Override
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
-        OperatorDemands demands = desk().demands();
-        demands.restore(
-                context.getBroadcastState(OperatorDemands.POLICIES),
-                context.getBroadcastState(OperatorDemands.STATUSES));
-        if (record.kind() == PlannerRecord.Kind.POLICY) {
-            demands.put(record.policy(), context.getBroadcastState(OperatorDemands.POLICIES));
-        } else {
-            demands.put(record.status(), context.getBroadcastState(OperatorDemands.STATUSES));
-        }
+        demands.put(record);
     }
 
     @Override
     public void processElement(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out)
             throws Exception {
-        restoreDemands(context);
-        CustomerItems items = desk().items();
         if (items.isRepeat(record.id())) {
-            desk().metrics().recordsRepeated.inc();
+            metrics.recordsRepeated.inc();
             return;
         }
         if (record.removesItem()) {
@@ -138,30 +97,26 @@ final class PlacementFunction
         }
         PlannedItem item = known.get();
         Instant now = item.advance(eventMillis);
-        if (record.kind() == PlannerRecord.Kind.RUN) {
-            item.accessed();
-        }
-        List<PlacementDecision> decisions = desk().intake().take(item, record, now);
+        List<PlacementDecision> decisions = intake.take(item, record, now);
         Dispatch dispatch = dispatch(now, context.timerService());
-        dispatch.book(desk().ledger().observe(item, record, now));
+        dispatch.book(ledger.observe(item, record, now));
         finish(item, decisions, now, dispatch, context.timerService());
         items.remember(record.id());
         send(dispatch, context, out);
     }
 
     private Optional<PlannedItem> findOrBegin(PlannerRecord record, long eventMillis) throws Exception {
-        Optional<PlannedItem> known = desk().items().find(record.itemId());
+        Optional<PlannedItem> known = items.find(record.itemId());
         if (known.isPresent() || !record.showsAccesses()) {
             return known;
         }
-        if (!desk().items().hasRoom()) {
-            desk().metrics().itemsRefused.inc();
+        if (!items.hasRoom()) {
+            metrics.itemsRefused.inc();
             return Optional.empty();
         }
-        Optional<PlannedItem> begun =
-                desk().intake().begin(new ItemId(record.customerId(), record.itemId()), record, eventMillis);
+        Optional<PlannedItem> begun = intake.begin(record, eventMillis);
         if (begun.isEmpty()) {
-            desk().metrics().recordsWithoutHome.inc();
+            metrics.recordsWithoutHome.inc();
         }
         return begun;
     }
@@ -172,17 +127,14 @@ final class PlacementFunction
         if (watermark == Long.MAX_VALUE) {
             return; // the job is being drained: the end of time is no time to plan for
         }
-        restoreDemands(context);
-        boolean behind = watermark - timestamp
-                > settings.placement()
-                        .tickInterval()
-                        .multipliedBy(TICKS_MADE_UP)
-                        .toMillis();
+        // If event time has passed more than one tick unnoticed, all but the latest are left out: a stall is made up.
+        boolean behind =
+                watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;
         Dispatch dispatch = dispatch(Instant.ofEpochMilli(eventMillis), context.timerService());
-        for (String itemId : desk().items().due(timestamp, context.timerService())) {
+        for (String itemId : items.due(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
-            Optional<PlannedItem> item = desk().items().find(itemId);
+            Optional<PlannedItem> item = items.find(itemId);
             if (item.isPresent()) {
                 tick(item.get(), eventMillis, dispatch, context.timerService());
             }
@@ -192,32 +144,22 @@ final class PlacementFunction
 
     private void tick(PlannedItem item, long eventMillis, Dispatch dispatch, TimerService timers) throws Exception {
         if (item.expired(eventMillis, settings.itemTimeToLive())) {
-            desk().metrics().itemsForgotten.inc();
-            desk().items().remove(item.placement().item().itemId(), timers);
+            metrics.itemsForgotten.inc();
+            items.remove(item.placement().item().itemId(), timers);
             return;
         }
         Instant now = item.advance(eventMillis);
-        finish(item, desk().decider().onTick(item.placement(), now), now, dispatch, timers);
-    }
-
-    private void restoreDemands(ReadOnlyContext context) throws Exception {
-        desk().demands()
-                .restore(
-                        context.getBroadcastState(OperatorDemands.POLICIES),
-                        context.getBroadcastState(OperatorDemands.STATUSES));
+        finish(item, decider.onTick(item.placement(), now), now, dispatch, timers);
     }
 
     private Dispatch dispatch(Instant now, TimerService timers) {
         Instant clock = Instant.ofEpochMilli(timers.currentProcessingTime());
         Duration lag = Duration.between(now, settings.timeScale().toEventTime(clock));
-        Dispatch.Mode mode = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
+        Dispatch.Mode configured = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
                 ? Dispatch.Mode.ADVISE
                 : Dispatch.Mode.ACT;
-        return new Dispatch(
-                desk().demands().constraints(),
-                desk().metrics(),
-                lag.compareTo(settings.catchUpBound()) > 0 ? Dispatch.Mode.LEARN : mode,
-                now);
+        Dispatch.Mode mode = lag.compareTo(settings.catchUpBound()) > 0 ? Dispatch.Mode.LEARN : configured;
+        return new Dispatch(demands.constraints(), metrics, mode, now);
     }
 
     /** Books an item's decisions, and those of the items that go with it, and keeps it. */
@@ -230,8 +172,8 @@ final class PlacementFunction
                 .map(decision -> GroupMoves.groupId((Move) decision, now))
                 .findFirst();
         Optional<Move> leader = dispatch.take(item, decisions, group.orElse(null));
-        item.tickAt(desk().decider().nextTick(item.placement(), now));
-        desk().items().put(item, timers);
+        item.tickAt(decider.nextTick(item.placement(), now));
+        items.put(item, timers);
         if (leader.isPresent() && group.isPresent()) {
             follow(leader.get(), group.get(), now, dispatch, timers);
         }
@@ -240,22 +182,22 @@ final class PlacementFunction
     private void follow(Move leader, String group, Instant now, Dispatch dispatch, TimerService timers)
             throws Exception {
         Map<ItemId, PlannedItem> others = new HashMap<>();
-        for (PlannedItem other : desk().items().others(leader.item())) {
+        for (PlannedItem other : items.others(leader.item())) {
             other.advance(now.toEpochMilli());
             others.put(other.placement().item(), other);
         }
         List<ItemPlacement> placements =
                 others.values().stream().map(PlannedItem::placement).toList();
-        for (Move move : desk().groups().followers(leader, placements, now)) {
+        for (Move move : groups.followers(leader, placements, now)) {
             PlannedItem follower = requireNonNull(others.get(move.item()));
             dispatch.take(follower, List.of(move), group);
-            desk().items().put(follower, timers);
+            items.put(follower, timers);
         }
     }
 
     private void send(Dispatch dispatch, ReadOnlyContext context, Collector<MigrationRequest> out) {
         dispatch.requests().forEach(out::collect);
-        dispatch.hints().forEach(hint -> context.output(hints, hint));
-        dispatch.entries().forEach(entry -> context.output(entries, entry));
+        dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
+        dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
     }
 }

@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -69,10 +68,6 @@ final class PlannedItem {
         tickMillis = tick.map(Instant::toEpochMilli).orElse(NO_TICK);
     }
 
-    boolean ticks(long eventMillis) {
-        return tickMillis <= eventMillis;
-    }
-
     boolean expired(long eventMillis, Duration timeToLive) {
         return newsMillis + timeToLive.toMillis() <= eventMillis;
     }
@@ -102,20 +97,17 @@ final class PlannedItem {
         return Math.min(tickMillis, newsMillis + timeToLive.toMillis());
     }
 
-    byte[] toBytes() {
+    byte[] toBytes() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(4096);
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            out.writeLong(nowMillis);
-            out.writeLong(newsMillis);
-            out.writeLong(tickMillis);
-            out.writeUTF(requestId);
-            out.writeDouble(predictedMillis);
-            book.writeTo(out);
-            out.write(placement.toBytes());
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.writeByte(VERSION);
+        out.writeLong(nowMillis);
+        out.writeLong(newsMillis);
+        out.writeLong(tickMillis);
+        out.writeUTF(requestId);
+        out.writeDouble(predictedMillis);
+        book.writeTo(out);
+        out.write(placement.toBytes());
         return bytes.toByteArray();
     }
 

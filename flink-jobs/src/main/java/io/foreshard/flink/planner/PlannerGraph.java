@@ -2,7 +2,6 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.flink.wire.JobWiring;
 import io.foreshard.flink.wire.Received;
-import io.foreshard.flink.wire.RecordSink;
 import io.foreshard.flink.wire.RecordSource;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.LedgerEntry;
@@ -11,9 +10,7 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.ShardMapChange;
-import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
-import java.io.Serializable;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.functions.FlatMapFunction;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -27,11 +24,11 @@ public final class PlannerGraph {
     /** The admission ranks all candidates under this one key. */
     private static final int EVERYBODY = 0;
 
-    private static final OutputTag<PrefetchHint> HINTS =
+    static final OutputTag<PrefetchHint> HINTS =
             new OutputTag<>("prefetch-hints", RecordType.ofRecord(PrefetchHint.class));
-    private static final OutputTag<LedgerEntry> ENTRIES =
+    static final OutputTag<LedgerEntry> ENTRIES =
             new OutputTag<>("placement-ledger", RecordType.ofRecord(LedgerEntry.class));
-    private static final OutputTag<MigrationEvent> REFUSALS =
+    static final OutputTag<MigrationEvent> REFUSALS =
             new OutputTag<>("refusals", RecordType.ofRecord(MigrationEvent.class));
 
     private final JobWiring wiring;
@@ -45,62 +42,42 @@ public final class PlannerGraph {
                 settings.timeScale(), wiring.configuration().analyzer().idleTimeout(), settings.catchUpBound());
     }
 
-    /** A record of a topic as the planner's own kind. */
-    private interface Turn<T> extends Serializable {
-
-        PlannerRecord of(T record);
-    }
-
     public static void connect(JobWiring wiring) {
         new PlannerGraph(wiring).connect();
     }
 
     private void connect() {
         DataStream<MigrationEvent> migrations = values(PlannerSources.migrations());
-        DataStream<PlannerRecord> policies = turned(values(PlannerSources.policies()), "policies", PlannerRecord::of);
+        DataStream<PlannerRecord> policies = wrapped(values(PlannerSources.policies()), "policies");
         SingleOutputStreamOperator<MigrationRequest> candidates = placement(migrations, policies);
-        wiring.write(
-                candidates.getSideOutput(HINTS),
-                new RecordSink<>(
-                        PrefetchHint.class, Topic.PREFETCH_HINTS, hint -> RecordKeys.ofCustomer(hint.getCustomerId())));
-        wiring.write(
-                candidates.getSideOutput(ENTRIES),
-                new RecordSink<>(
-                        LedgerEntry.class,
-                        Topic.PLACEMENT_LEDGER,
-                        entry -> RecordKeys.ofCustomer(entry.getCustomerId())));
+        wiring.writeByCustomer(candidates.getSideOutput(HINTS), Topic.PREFETCH_HINTS, PrefetchHint::getCustomerId);
+        wiring.writeByCustomer(candidates.getSideOutput(ENTRIES), Topic.PLACEMENT_LEDGER, LedgerEntry::getCustomerId);
         SingleOutputStreamOperator<MigrationRequest> admitted = admission(candidates, migrations);
         SingleOutputStreamOperator<MigrationRequest> requests = allowed(admitted, policies);
-        wiring.write(
+        wiring.writeByCustomer(
                 requests.keyBy(MigrationRequest::getCustomerId),
-                new RecordSink<>(
-                        MigrationRequest.class,
-                        Topic.MIGRATION_REQUESTS,
-                        request -> RecordKeys.ofCustomer(request.getCustomerId())));
-        wiring.write(
+                Topic.MIGRATION_REQUESTS,
+                MigrationRequest::getCustomerId);
+        wiring.writeByCustomer(
                 admitted.getSideOutput(REFUSALS)
                         .union(requests.getSideOutput(REFUSALS))
                         .keyBy(MigrationEvent::getCustomerId),
-                new RecordSink<>(
-                        MigrationEvent.class,
-                        Topic.MIGRATION_EVENTS,
-                        event -> RecordKeys.ofCustomer(event.getCustomerId())));
+                Topic.MIGRATION_EVENTS,
+                MigrationEvent::getCustomerId);
     }
 
     private SingleOutputStreamOperator<MigrationRequest> placement(
             DataStream<MigrationEvent> migrations, DataStream<PlannerRecord> policies) {
-        DataStream<PlannerRecord> demands =
-                policies.union(turned(values(PlannerSources.statuses()), "statuses", PlannerRecord::of));
-        DataStream<PlannerRecord> records = timed(
-                        turned(values(PlannerSources.runs()), "runs", PlannerRecord::of), "runs")
+        DataStream<PlannerRecord> demands = policies.union(wrapped(values(PlannerSources.statuses()), "statuses"));
+        DataStream<PlannerRecord> records = timed(values(PlannerSources.runs()), "runs")
                 .union(
-                        timed(turned(values(PlannerSources.scores()), "scores", PlannerRecord::of), "scores"),
-                        timed(turned(values(PlannerSources.anomalies()), "anomalies", PlannerRecord::of), "anomalies"),
-                        timed(turned(itemChanges(), "shard map", PlannerRecord::of), "shard map"),
-                        timed(turned(migrations, "migrations", PlannerRecord::of), "migrations"));
+                        timed(values(PlannerSources.scores()), "scores"),
+                        timed(values(PlannerSources.anomalies()), "anomalies"),
+                        timed(itemChanges(), "shard map"),
+                        timed(migrations, "migrations"));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
                 .connect(demands.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
-                .process(new PlacementFunction(settings, HINTS, ENTRIES), RecordType.ofRecord(MigrationRequest.class))
+                .process(new PlacementFunction(settings), RecordType.ofRecord(MigrationRequest.class))
                 .name("placement")
                 .uid("placement");
     }
@@ -110,7 +87,7 @@ public final class PlannerGraph {
         return candidates
                 .keyBy(request -> EVERYBODY, Types.INT)
                 .connect(migrations.keyBy(event -> EVERYBODY, Types.INT))
-                .process(new AdmissionFunction(settings, REFUSALS))
+                .process(new AdmissionFunction(settings), RecordType.ofRecord(MigrationRequest.class))
                 .name("admission")
                 .uid("admission")
                 .setParallelism(1)
@@ -120,7 +97,7 @@ public final class PlannerGraph {
     private SingleOutputStreamOperator<MigrationRequest> allowed(
             DataStream<MigrationRequest> admitted, DataStream<PlannerRecord> policies) {
         return admitted.connect(policies.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
-                .process(new LatePolicyFunction(settings, REFUSALS), RecordType.ofRecord(MigrationRequest.class))
+                .process(new LatePolicyFunction(settings), RecordType.ofRecord(MigrationRequest.class))
                 .name("late policies")
                 .uid("late-policies")
                 .setParallelism(1)
@@ -151,17 +128,16 @@ public final class PlannerGraph {
     }
 
     /** Parallelism stays the source's everywhere before the key, so that a customer's records stay in order. */
-    private static <T> SingleOutputStreamOperator<PlannerRecord> turned(
-            DataStream<T> records, String name, Turn<T> turn) {
-        return records.map(turn::of)
-                .returns(PlannerRecordCodec.TYPE)
+    private static DataStream<PlannerRecord> wrapped(DataStream<? extends SpecificRecord> records, String name) {
+        return records.map(PlannerRecord::of, PlannerRecordCodec.TYPE)
                 .name(name)
                 .setParallelism(records.getParallelism())
                 .uid("planner-" + name.replace(' ', '-'));
     }
 
-    private DataStream<PlannerRecord> timed(SingleOutputStreamOperator<PlannerRecord> records, String name) {
-        return records.assignTimestampsAndWatermarks(PlannerTime.strategy(time))
+    private DataStream<PlannerRecord> timed(DataStream<? extends SpecificRecord> records, String name) {
+        return wrapped(records, name)
+                .assignTimestampsAndWatermarks(PlannerTime.strategy(time))
                 .name(name + ": event time")
                 .setParallelism(records.getParallelism())
                 .uid("time-" + name.replace(' ', '-'));

@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.TimeScale;
+import io.foreshard.schemas.AccessRun;
 import java.io.Serializable;
 import java.time.Clock;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class PlannerTime implements WatermarkGenerator<PlannerRecord> {
 
     @Override
     public void onEvent(PlannerRecord record, long eventMillis, WatermarkOutput output) {
-        if (record.kind() == PlannerRecord.Kind.RUN) {
+        if (record.value() instanceof AccessRun) {
             latestMillis = Math.max(latestMillis, eventMillis);
             heardAtMillis = clock.millis();
         }

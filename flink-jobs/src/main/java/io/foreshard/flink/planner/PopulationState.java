@@ -4,10 +4,11 @@ import io.foreshard.core.placement.Population;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.state.OperatorStateStore;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
-import org.apache.flink.runtime.state.FunctionInitializationContext;
 
 /**
  * What all items of one instance have shown, checkpointed. An instance gets its own back; after a change of parallelism
@@ -23,12 +24,11 @@ final class PopulationState {
     private final ListState<byte[]> state;
     private final Population population;
 
-    PopulationState(int index, int parallelism, FunctionInitializationContext context) throws Exception {
-        this.index = index;
-        this.parallelism = parallelism;
-        this.state = context.getOperatorStateStore()
-                .getUnionListState(
-                        new ListStateDescriptor<>(NAME, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+    PopulationState(TaskInfo task, OperatorStateStore store) throws Exception {
+        this.index = task.getIndexOfThisSubtask();
+        this.parallelism = task.getNumberOfParallelSubtasks();
+        this.state = store.getUnionListState(
+                new ListStateDescriptor<>(NAME, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
         this.population = restored(state.get());
     }
 
@@ -57,11 +57,8 @@ final class PopulationState {
                 all.add(Population.fromBytes(learned));
             }
         }
-        return all.stream()
-                .reduce((first, second) -> {
-                    first.add(second);
-                    return first;
-                })
-                .orElseGet(Population::new);
+        Population merged = all.isEmpty() ? new Population() : all.remove(0);
+        all.forEach(merged::add);
+        return merged;
     }
 }

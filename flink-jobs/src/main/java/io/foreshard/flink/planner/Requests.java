@@ -27,12 +27,9 @@ final class Requests {
 
     /** @param group id of the moves that belong together, if this one does not go alone */
     static MigrationRequest of(Move move, PartitionId target, @Nullable String group, Instant now) {
+        String about = move.item().key() + '>' + move.target();
         return MigrationRequest.newBuilder()
-                .setId(id(
-                        "m",
-                        move.item().key() + '>' + move.target(),
-                        move.source().epoch(),
-                        now))
+                .setId(id("m", about, move.source().epoch(), now))
                 .setCustomerId(move.item().customerId())
                 .setItemId(move.item().itemId())
                 .setSourcePartition(move.source().partition().name())

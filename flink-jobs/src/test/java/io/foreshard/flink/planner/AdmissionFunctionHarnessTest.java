@@ -23,13 +23,10 @@ import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.streaming.api.operators.co.KeyedCoProcessOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.util.KeyedTwoInputStreamOperatorTestHarness;
-import org.apache.flink.util.OutputTag;
 import org.junit.jupiter.api.Test;
 
 class AdmissionFunctionHarnessTest {
 
-    private static final OutputTag<MigrationEvent> REFUSALS =
-            new OutputTag<>("refusals", RecordType.ofRecord(MigrationEvent.class));
     static final Map<String, Object> TWO_CREDITS = Map.of("planner.creditsPerPartition", 2);
 
     static final class Harness implements AutoCloseable {
@@ -41,10 +38,7 @@ class AdmissionFunctionHarnessTest {
         Harness(Map<String, Object> settings) throws Exception {
             PlannerSettings given = PlannerSettings.of(TestConfiguration.with(settings));
             harness = new KeyedTwoInputStreamOperatorTestHarness<>(
-                    new KeyedCoProcessOperator<>(new AdmissionFunction(given, REFUSALS)),
-                    request -> 0,
-                    event -> 0,
-                    Types.INT);
+                    new KeyedCoProcessOperator<>(new AdmissionFunction(given)), request -> 0, event -> 0, Types.INT);
             harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
         }
 
@@ -86,7 +80,7 @@ class AdmissionFunctionHarnessTest {
         }
 
         List<String> refused() {
-            Queue<StreamRecord<MigrationEvent>> events = harness.getSideOutput(REFUSALS);
+            Queue<StreamRecord<MigrationEvent>> events = harness.getSideOutput(PlannerGraph.REFUSALS);
             return events == null
                     ? List.of()
                     : events.stream()

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.wire.RecordType;
-import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.PlacementPolicy;
 import java.util.List;
@@ -13,13 +12,9 @@ import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.streaming.api.operators.co.CoBroadcastWithNonKeyedOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.util.TwoInputStreamOperatorTestHarness;
-import org.apache.flink.util.OutputTag;
 import org.junit.jupiter.api.Test;
 
 class LatePolicyFunctionHarnessTest {
-
-    private static final OutputTag<MigrationEvent> REFUSALS =
-            new OutputTag<>("refusals", RecordType.ofRecord(MigrationEvent.class));
 
     private static PlannerRecord policy(boolean deleted, String... regions) {
         return PlannerRecord.of(PlacementPolicy.newBuilder()
@@ -45,8 +40,7 @@ class LatePolicyFunctionHarnessTest {
                 .orElseThrow()
                 .name();
         var harness = new TwoInputStreamOperatorTestHarness<>(new CoBroadcastWithNonKeyedOperator<>(
-                new LatePolicyFunction(settings, REFUSALS),
-                List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES)));
+                new LatePolicyFunction(settings), List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES)));
         try {
             harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
             harness.open();
@@ -56,7 +50,7 @@ class LatePolicyFunctionHarnessTest {
             assertEquals(1, harness.extractOutputValues().size());
             assertEquals(
                     List.of("m-1 REFUSED POLICY_CHANGED"),
-                    harness.getSideOutput(REFUSALS).stream()
+                    harness.getSideOutput(PlannerGraph.REFUSALS).stream()
                             .map(StreamRecord::getValue)
                             .map(event -> event.getMigrationId() + " " + event.getState() + " " + event.getCause())
                             .toList());

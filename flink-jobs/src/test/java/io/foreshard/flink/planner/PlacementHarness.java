@@ -30,11 +30,6 @@ final class PlacementHarness implements AutoCloseable {
 
     static final Instant MIDNIGHT = Instant.parse("2026-01-12T00:00:00Z");
     private static final Duration DAY = Duration.ofDays(1);
-    private static final OutputTag<PrefetchHint> HINTS =
-            new OutputTag<>("prefetch-hints", RecordType.ofRecord(PrefetchHint.class));
-
-    private static final OutputTag<LedgerEntry> ENTRIES =
-            new OutputTag<>("placement-ledger", RecordType.ofRecord(LedgerEntry.class));
 
     private final KeyedBroadcastOperatorTestHarness<String, PlannerRecord, PlannerRecord, MigrationRequest> harness;
 
@@ -44,8 +39,7 @@ final class PlacementHarness implements AutoCloseable {
         all.putIfAbsent("planner.leadTime", "2h");
         PlannerSettings given = PlannerSettings.of(TestConfiguration.with(all));
         var operator = new CoBroadcastWithKeyedOperator<>(
-                new PlacementFunction(given, HINTS, ENTRIES),
-                List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES));
+                new PlacementFunction(given), List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES));
         harness = new KeyedBroadcastOperatorTestHarness<>(
                 operator, PlannerRecord::customerId, BasicTypeInfo.STRING_TYPE_INFO, 1, 1, 0);
         harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
@@ -119,11 +113,11 @@ final class PlacementHarness implements AutoCloseable {
     }
 
     List<PrefetchHint> hints() {
-        return side(HINTS);
+        return side(PlannerGraph.HINTS);
     }
 
     List<LedgerEntry> ledger() {
-        return side(ENTRIES);
+        return side(PlannerGraph.ENTRIES);
     }
 
     private <T> List<T> side(OutputTag<T> tag) {
