@@ -43,8 +43,7 @@ import picocli.CommandLine.Spec;
 public final class Benchmarks implements Runnable {
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {

@@ -1,5 +1,7 @@
 package io.foreshard.benchmarks.anomaly;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -9,12 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Scores every series below a folder, in one pass and with one configuration. One thread. */
 @Command(
@@ -26,17 +25,12 @@ import picocli.CommandLine.Spec;
                     + "to 1; 0.5 and more are alarms.",
             "Prints the CPU time per point and the largest state.",
             "This detector is for series of measurements. The analyzer counts accesses and uses another one: see bench shift."
-        },
-        mixinStandardHelpOptions = true)
-public final class AnomalyBenchmark implements Callable<Integer> {
+        })
+public final class AnomalyBenchmark extends BenchmarkCommand {
 
     private static final int WARM_UP_POINTS = 100_000;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(names = "--in", required = true, paramLabel = "DIR", description = "folder of series")
     private Path in = Path.of("");
@@ -49,22 +43,20 @@ public final class AnomalyBenchmark implements Callable<Integer> {
     private int maxState;
 
     @Override
-    public Integer call() throws IOException {
+    protected void run(ProgressLog progress) throws IOException {
         List<Path> files = series();
-        warmUp(MeasurementFile.read(in.resolve(files.get(0))));
+        warmUp(Measurement.read(in.resolve(files.get(0))));
         for (Path file : files) {
             score(file);
         }
-        PrintWriter console = spec.commandLine().getOut();
-        console.printf(
+        PrintWriter summary = console().getOut();
+        summary.printf(
                 Locale.ROOT,
                 "%d series, %,d points, %.2f us CPU per point, largest state %,d bytes%n",
                 files.size(),
                 points,
                 cpuNanos / 1e3 / Math.max(1, points),
                 maxState);
-        console.flush();
-        return 0;
     }
 
     /** Relative paths, sorted. */
@@ -90,16 +82,14 @@ public final class AnomalyBenchmark implements Callable<Integer> {
         }
     }
 
-    private static void warmUp(MeasurementFile file) {
-        for (int done = 0;
-                done < WARM_UP_POINTS && !file.rows().isEmpty();
-                done += file.rows().size()) {
+    private static void warmUp(List<Measurement> file) {
+        for (int done = 0; done < WARM_UP_POINTS && !file.isEmpty(); done += file.size()) {
             scores(file, new SeriesDetector());
         }
     }
 
     private void score(Path file) throws IOException {
-        MeasurementFile series = MeasurementFile.read(in.resolve(file));
+        List<Measurement> series = Measurement.read(in.resolve(file));
         SeriesDetector detector = new SeriesDetector();
         long start = threads.getCurrentThreadCpuTime();
         double[] scores = scores(series, detector);
@@ -109,24 +99,21 @@ public final class AnomalyBenchmark implements Callable<Integer> {
         write(series, scores, out.resolve(file));
     }
 
-    private static double[] scores(MeasurementFile series, SeriesDetector detector) {
-        double[] scores = new double[series.rows().size()];
+    private static double[] scores(List<Measurement> series, SeriesDetector detector) {
+        double[] scores = new double[series.size()];
         for (int i = 0; i < scores.length; i++) {
-            MeasurementFile.Row row = series.rows().get(i);
+            Measurement row = series.get(i);
             scores[i] = detector.accept(row.timestampMillis(), row.value());
         }
         return scores;
     }
 
-    private static void write(MeasurementFile series, double[] scores, Path target) throws IOException {
-        Path folder = target.getParent();
-        if (folder != null) {
-            Files.createDirectories(folder);
-        }
+    private static void write(List<Measurement> series, double[] scores, Path target) throws IOException {
+        Files.createDirectories(target.toAbsolutePath().getParent());
         try (Writer writer = Files.newBufferedWriter(target)) {
-            writer.write(MeasurementFile.HEADER + ",anomaly_score\n");
+            writer.write(Measurement.HEADER + ",anomaly_score\n");
             for (int i = 0; i < scores.length; i++) {
-                MeasurementFile.Row row = series.rows().get(i);
+                Measurement row = series.get(i);
                 writer.write(row.timeText() + "," + row.valueText() + "," + scores[i] + "\n");
             }
         }

@@ -1,5 +1,6 @@
 package io.foreshard.benchmarks.anomaly;
 
+import io.foreshard.benchmarks.measure.Limits;
 import io.foreshard.core.window.PackedOutput;
 
 /**
@@ -29,13 +30,8 @@ final class EmpiricalTail {
      * @param generation values of a generation, at least {@code kept}
      */
     EmpiricalTail(int kept, int generation) {
-        if (kept < 2 || kept > MAX_KEPT) {
-            throw new IllegalArgumentException("kept values " + kept + ": expected 2 to " + MAX_KEPT);
-        }
-        if (generation < kept || generation > MAX_GENERATION) {
-            throw new IllegalArgumentException(
-                    "generation of " + generation + " values: expected " + kept + " to " + MAX_GENERATION);
-        }
+        Limits.check("kept values", kept, 2, MAX_KEPT);
+        Limits.check("values of a generation", generation, kept, MAX_GENERATION);
         this.generation = generation;
         this.running = new Largest(kept);
         this.last = new Largest(kept);
@@ -45,10 +41,8 @@ final class EmpiricalTail {
     void add(double value) {
         float rounded = rounded(value);
         if (running.seen == generation) {
-            Largest oldest = last;
             last = running;
-            running = oldest;
-            running.clear();
+            running = new Largest(last.values.length);
         }
         running.add(rounded);
     }
@@ -114,11 +108,6 @@ final class EmpiricalTail {
 
         Largest(int kept) {
             values = new float[kept];
-        }
-
-        void clear() {
-            count = 0;
-            seen = 0;
         }
 
         void add(float value) {

@@ -1,9 +1,11 @@
 package io.foreshard.benchmarks.forecast;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.core.forecast.series.SeriesFamily;
 import io.foreshard.core.forecast.series.SeriesForecast;
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import io.foreshard.core.forecast.series.SeriesOptions;
+import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.report.Report;
 import java.io.IOException;
 import java.io.Writer;
@@ -11,10 +13,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,9 +26,8 @@ import picocli.CommandLine.Option;
             "Forecasts every series of a file: from the end of its training values (--forecasts), and one step ahead over the test"
                     + " values, each made before its value is known (--rolling).",
             "Costs are CPU time of one thread, after a warm-up on some of the series."
-        },
-        mixinStandardHelpOptions = true)
-public final class ForecastBenchmark implements Callable<Integer> {
+        })
+public final class ForecastBenchmark extends BenchmarkCommand {
 
     private static final String HEADER = "id,step,mean,lo95,hi95\n";
     private static final int WARM_UP_SERIES = 200;
@@ -67,7 +66,7 @@ public final class ForecastBenchmark implements Callable<Integer> {
     private SeriesFamily model = SeriesFamily.AUTO;
 
     @Override
-    public Integer call() throws IOException {
+    protected void run(ProgressLog progress) throws IOException {
         Map<String, double[]> known = SeriesFile.read(train);
         Map<String, double[]> later = SeriesFile.read(test);
         SeriesOptions options = new SeriesOptions(seasons, horizon, model);
@@ -80,20 +79,18 @@ public final class ForecastBenchmark implements Callable<Integer> {
             far.write(HEADER);
             near.write(HEADER);
             for (String id : chosen) {
-                run(id, of(known, id, train), of(later, id, test), options, far, near, measured);
+                forecast(id, of(known, id, train), of(later, id, test), options, far, near, measured);
             }
         }
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - start) / 1e9;
         Report.writeJson(measured.report(cpuSeconds), timing);
-        return 0;
     }
 
     private List<String> chosen(Map<String, double[]> later) throws IOException {
-        Path file = ids;
-        if (file == null) {
-            return new ArrayList<>(later.keySet());
+        if (ids == null) {
+            return List.copyOf(later.keySet());
         }
-        return Files.readAllLines(file).stream()
+        return Files.readAllLines(ids).stream()
                 .map(String::trim)
                 .filter(later::containsKey)
                 .toList();
@@ -120,7 +117,7 @@ public final class ForecastBenchmark implements Callable<Integer> {
         }
     }
 
-    private void run(
+    private void forecast(
             String id, double[] known, double[] later, SeriesOptions options, Writer far, Writer near, Timing measured)
             throws IOException {
         long start = threads.getCurrentThreadCpuTime();

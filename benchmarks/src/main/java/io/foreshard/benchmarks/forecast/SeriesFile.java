@@ -3,10 +3,10 @@ package io.foreshard.benchmarks.forecast;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Ragged rows {@code id,v1,v2,...}, oldest first, no header. Pure functions on files. */
 final class SeriesFile {
@@ -20,34 +20,31 @@ final class SeriesFile {
         for (int i = 0; i < lines.size(); i++) {
             if (!lines.get(i).isBlank()) {
                 String[] cells = lines.get(i).split(",", -1);
-                if (series.put(cells[0], values(cells, file, i + 1)) != null) {
-                    throw new IllegalArgumentException(file + " line " + (i + 1) + ": id " + cells[0] + " again");
+                String place = file + " line " + (i + 1);
+                if (series.put(cells[0], values(cells, place)) != null) {
+                    throw new IllegalArgumentException(place + ": id " + cells[0] + " again");
                 }
             }
         }
         return series;
     }
 
-    private static double[] values(String[] cells, Path file, int line) {
-        double[] values = new double[cells.length - 1];
-        int count = 0;
-        for (int i = 1; i < cells.length; i++) {
-            String cell = cells[i].trim();
-            if (cell.isEmpty()) {
-                continue;
+    private static double[] values(String[] cells, String place) {
+        return IntStream.range(1, cells.length)
+                .filter(i -> !cells[i].trim().isEmpty())
+                .mapToDouble(i -> value(cells[i].trim(), place + " value " + i))
+                .toArray();
+    }
+
+    private static double value(String cell, String place) {
+        try {
+            double value = Double.parseDouble(cell);
+            if (!Double.isFinite(value)) {
+                throw new IllegalArgumentException(place + ": " + cell + ": expected finite");
             }
-            try {
-                values[count] = Double.parseDouble(cell);
-            } catch (NumberFormatException e) {
-                throw new IllegalArgumentException(
-                        file + " line " + line + " value " + i + ": '" + cell + "' is not a number", e);
-            }
-            if (!Double.isFinite(values[count])) {
-                throw new IllegalArgumentException(
-                        file + " line " + line + " value " + i + ": " + cell + ": expected finite");
-            }
-            count++;
+            return value;
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(place + ": '" + cell + "' is not a number", e);
         }
-        return Arrays.copyOf(values, count);
     }
 }

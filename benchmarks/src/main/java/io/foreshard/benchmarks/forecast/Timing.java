@@ -46,17 +46,11 @@ final class Timing {
         double[] sorted = values.stream().mapToDouble(Double::doubleValue).toArray();
         Arrays.sort(sorted);
         Map<String, Double> figures = new LinkedHashMap<>();
-        for (String name : names) {
-            figures.put(
-                    name,
-                    switch (name) {
-                        case "mean" -> Arrays.stream(sorted).average().orElse(0);
-                        case "median" -> quantile(sorted, 0.5);
-                        case "p95" -> quantile(sorted, 0.95);
-                        case "max" -> quantile(sorted, 1);
-                        default -> throw new IllegalArgumentException("no figure is called " + name);
-                    });
-        }
+        figures.put("mean", Arrays.stream(sorted).average().orElse(0));
+        figures.put("median", quantile(sorted, 0.5));
+        figures.put("p95", quantile(sorted, 0.95));
+        figures.put("max", quantile(sorted, 1));
+        figures.keySet().retainAll(List.of(names));
         return figures;
     }
 

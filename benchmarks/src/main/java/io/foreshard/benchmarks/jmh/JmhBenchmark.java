@@ -1,7 +1,8 @@
 package io.foreshard.benchmarks.jmh;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.stack.report.ProgressLog;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.results.format.ResultFormatType;
 import org.openjdk.jmh.runner.Runner;
@@ -13,32 +14,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Runs the micro-benchmarks by JMH; each in its own process that inherits this one's class path. */
-@Command(name = "jmh", description = "Measures single operations by JMH.", mixinStandardHelpOptions = true)
-public final class JmhBenchmark implements Callable<Integer> {
+@Command(name = "jmh", description = "Measures single operations by JMH.")
+public final class JmhBenchmark extends BenchmarkCommand {
 
-    @Option(names = "--include", defaultValue = ".*", description = "regular expression of names; default all")
+    @Option(names = "--include", description = "regular expression of names; default all")
     private String include = ".*";
 
     @Option(names = "--out", description = "output: JMH's JSON")
     private @Nullable Path out;
 
-    @Option(names = "--forks", defaultValue = "1", description = "processes per benchmark; default ${DEFAULT-VALUE}")
-    private int forks;
+    @Option(names = "--forks", description = "processes per benchmark; default ${DEFAULT-VALUE}")
+    private int forks = 1;
 
-    @Option(names = "--warm-ups", defaultValue = "3", description = "iterations not counted; default ${DEFAULT-VALUE}")
-    private int warmUps;
+    @Option(names = "--warm-ups", description = "iterations not counted; default ${DEFAULT-VALUE}")
+    private int warmUps = 3;
 
-    @Option(names = "--iterations", defaultValue = "5", description = "default ${DEFAULT-VALUE}")
-    private int iterations;
+    @Option(names = "--iterations", description = "default ${DEFAULT-VALUE}")
+    private int iterations = 5;
 
-    @Option(names = "--millis", defaultValue = "500", description = "of one iteration; default ${DEFAULT-VALUE}")
-    private int millis;
+    @Option(names = "--millis", description = "of one iteration; default ${DEFAULT-VALUE}")
+    private int millis = 500;
 
     @Option(names = "--param", description = "NAME=VALUE: only that value of a parameter; may be repeated")
     private java.util.Map<String, String> parameters = java.util.Map.of();
 
     @Override
-    public Integer call() throws RunnerException {
+    protected void run(ProgressLog progress) throws RunnerException {
         TimeValue time = TimeValue.milliseconds(millis);
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(include)
@@ -49,11 +50,9 @@ public final class JmhBenchmark implements Callable<Integer> {
                 .measurementTime(time)
                 .shouldFailOnError(true);
         parameters.forEach(options::param);
-        Path file = out;
-        if (file != null) {
-            options.result(file.toString()).resultFormat(ResultFormatType.JSON);
+        if (out != null) {
+            options.result(out.toString()).resultFormat(ResultFormatType.JSON);
         }
         new Runner(options.build()).run();
-        return 0;
     }
 }

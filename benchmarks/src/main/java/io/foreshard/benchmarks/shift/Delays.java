@@ -1,20 +1,13 @@
 package io.foreshard.benchmarks.shift;
 
 import io.foreshard.stack.report.Percentiles;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How soon injections were found. What was not found counts as found at the end of the time it was looked for. Not thread-safe. */
-final class Delays {
-
-    private final List<Injection.Found> all = new ArrayList<>();
-
-    void add(Injection.Found found) {
-        all.add(found);
-    }
+/** How soon injections were found. What was not found counts as found at the end of the time it was looked for. */
+record Delays(List<Injection.Found> all) {
 
     Map<String, Object> report() {
         double[] accesses = all.stream().mapToDouble(Injection.Found::accesses).toArray();

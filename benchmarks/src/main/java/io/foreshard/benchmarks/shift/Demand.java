@@ -1,8 +1,9 @@
 package io.foreshard.benchmarks.shift;
 
-import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 /**
  * One item's accesses, hour by hour: a pure function of the hour, so that it can be asked for any hour, any number of times.
@@ -25,11 +26,7 @@ final class Demand {
     enum Kind {
         POISSON,
         NEGATIVE_BINOMIAL,
-        BURSTS;
-
-        String label() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        BURSTS
     }
 
     private final Kind kind;
@@ -40,39 +37,34 @@ final class Demand {
     private final double shape;
     private final long seed;
 
-    private Demand(Kind kind, double perHour, double[] shares, long seed, SplittableRandom random) {
+    /** An item with one to four regions, 70 to 99 % of its accesses from the first. */
+    Demand(Kind kind, double perHour, long seed) {
         this.kind = kind;
         this.perHour = perHour;
-        this.shares = shares;
         this.seed = seed;
-        this.swing = random.nextDouble(0.2, 0.9);
-        this.shape = random.nextDouble(2, 8);
-        this.phases = new double[shares.length];
-        double home = random.nextDouble(HOURS_PER_DAY);
-        for (int r = 0; r < shares.length; r++) {
-            phases[r] = home + (r == 0 ? 0 : random.nextDouble(-8, 8));
-        }
-    }
-
-    /** An item with one to four regions, 70 to 99 % of its accesses from the first. */
-    static Demand of(Kind kind, double perHour, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        double[] shares = new double[1 + random.nextInt(UNUSED_REGION)];
-        double home = shares.length == 1 ? 1 : random.nextDouble(0.7, 0.99);
+        this.shares = new double[1 + random.nextInt(UNUSED_REGION)];
+        shares[0] = shares.length == 1 ? 1 : random.nextDouble(0.7, 0.99);
         double others = 0;
         for (int r = 1; r < shares.length; r++) {
             shares[r] = -Math.log(1 - random.nextDouble());
             others += shares[r];
         }
+        this.swing = random.nextDouble(0.2, 0.9);
+        this.shape = random.nextDouble(2, 8);
+        this.phases = new double[shares.length];
+        phases[0] = random.nextDouble(HOURS_PER_DAY);
         for (int r = 1; r < shares.length; r++) {
-            shares[r] *= (1 - home) / others;
+            shares[r] *= (1 - shares[0]) / others;
+            phases[r] = phases[0] + random.nextDouble(-8, 8);
         }
-        shares[0] = home;
-        return new Demand(kind, perHour, shares, seed, random);
     }
 
-    Kind kind() {
-        return kind;
+    /** The groups of the report that the item counts for. */
+    List<String> groups() {
+        String rate =
+                perHour < 1 ? "rate_0.2_1" : perHour < 5 ? "rate_1_5" : perHour < 30 ? "rate_5_30" : "rate_30_100";
+        return List.of("all", kind.name().toLowerCase(Locale.ROOT), rate);
     }
 
     double perHour() {
@@ -93,20 +85,16 @@ final class Demand {
     /** Accesses of an hour, oldest first, each to be read by {@link #millis} and {@link #region}. */
     long[] accesses(long hour, double homeFactor) {
         SplittableRandom random = new SplittableRandom(seed * 1_000_003 + hour);
-        long[] accesses = new long[8];
-        int size = 0;
+        LongStream.Builder accesses = LongStream.builder();
         for (int r = 0; r < shares.length; r++) {
             double mean = mean(r, hour) * (r == 0 ? homeFactor : 1);
             int count = Draws.poisson(random, mean);
-            accesses = Arrays.copyOf(accesses, Math.max(accesses.length, size + count));
             for (int i = 0; i < count; i++) {
                 long time = hour * HOUR_MILLIS + random.nextLong(HOUR_MILLIS);
-                accesses[size++] = time << REGION_BITS | r;
+                accesses.add(time << REGION_BITS | r);
             }
         }
-        long[] sorted = Arrays.copyOf(accesses, size);
-        Arrays.sort(sorted);
-        return sorted;
+        return accesses.build().sorted().toArray();
     }
 
     static long millis(long access) {

@@ -1,9 +1,14 @@
 package io.foreshard.benchmarks.shift;
 
+import io.foreshard.core.Region;
+import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.anomaly.AnomalyKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** What is done to an item's demand, and which alarm finds it. */
 enum Injection {
@@ -32,12 +37,12 @@ enum Injection {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    private boolean isFoundBy(String kind) {
+    private boolean isFoundBy(AnomalyKind kind) {
         return switch (this) {
-            case SHIFT -> !kind.equals("DROP");
-            case SHIFT_BY_NAME -> kind.equals("REGION_SHIFT");
-            case SPIKE -> kind.equals("SPIKE");
-            case DROP -> kind.equals("DROP");
+            case SHIFT -> kind != AnomalyKind.DROP;
+            case SHIFT_BY_NAME -> kind == AnomalyKind.REGION_SHIFT;
+            case SPIKE -> kind == AnomalyKind.SPIKE;
+            case DROP -> kind == AnomalyKind.DROP;
         };
     }
 
@@ -46,44 +51,35 @@ enum Injection {
         Watcher watcher = original.copy();
         int region = this == SPIKE || this == DROP ? 0 : demand.rareRegion(RARE_SHARE);
         long begin = hour * Demand.HOUR_MILLIS + random.nextLong(Demand.HOUR_MILLIS);
-        List<Watcher.Alarm> reported = new ArrayList<>();
+        List<Anomaly> reported = new ArrayList<>();
+        Region watched = Watcher.REGIONS.get(region);
+        Consumer<Anomaly> note = alarm -> {
+            if (alarm.region().equals(watched) && alarm.timestampMillis() >= begin && isFoundBy(alarm.kind())) {
+                reported.add(alarm);
+            }
+        };
         int accesses = 0;
         for (long at = hour; at < hour + HOURS; at++) {
-            watcher.hoursEnded(at, alarm -> note(alarm, region, begin, reported));
+            watcher.hoursEnded(at).forEach(note);
             for (long access : accesses(demand, at, begin)) {
                 boolean changed = Demand.millis(access) >= begin;
                 int from = changed && this != SPIKE && this != DROP ? region : Demand.region(access);
                 accesses += changed && from == region && reported.isEmpty() ? 1 : 0;
-                watcher.onAccess(from, Demand.millis(access), alarm -> note(alarm, region, begin, reported));
+                watcher.onAccess(from, Demand.millis(access)).forEach(note);
             }
             if (!reported.isEmpty()) {
-                return new Found(true, accesses, (reported.get(0).millis() - begin) / 1e3);
+                return new Found(true, accesses, (reported.get(0).timestampMillis() - begin) / 1e3);
             }
         }
         return new Found(false, accesses, HOURS * 3600.0);
     }
 
-    private void note(Watcher.Alarm alarm, int region, long begin, List<Watcher.Alarm> reported) {
-        if (alarm.region() == region && alarm.millis() >= begin && isFoundBy(alarm.kind())) {
-            reported.add(alarm);
-        }
-    }
-
     /** As they were before the begin, changed after it. */
-    private List<Long> accesses(Demand demand, long hour, long begin) {
-        List<Long> accesses = new ArrayList<>();
-        if (hour * Demand.HOUR_MILLIS < begin) {
-            for (long access : demand.accesses(hour, 1)) {
-                if (Demand.millis(access) < begin) {
-                    accesses.add(access);
-                }
-            }
-        }
-        for (long access : demand.accesses(hour, homeFactor)) {
-            if (Demand.millis(access) >= begin) {
-                accesses.add(access);
-            }
-        }
-        return accesses;
+    private long[] accesses(Demand demand, long hour, long begin) {
+        return LongStream.concat(
+                        LongStream.of(demand.accesses(hour, 1)).filter(access -> Demand.millis(access) < begin),
+                        LongStream.of(demand.accesses(hour, homeFactor))
+                                .filter(access -> Demand.millis(access) >= begin))
+                .toArray();
     }
 }

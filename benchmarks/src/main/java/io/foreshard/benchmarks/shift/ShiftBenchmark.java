@@ -1,17 +1,16 @@
 package io.foreshard.benchmarks.shift;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.core.mobility.AnalyzerOptions;
 import io.foreshard.core.mobility.ItemAnalyzer;
-import io.foreshard.core.mobility.PopulationProfiles;
+import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.stack.report.Report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,34 +23,29 @@ import picocli.CommandLine.Option;
                     + "curves; one to four regions; 0.2 to 100 accesses per hour).",
             "Delays are those of items with --rate accesses per hour, every third item, at one false alarm "
                     + "per item and 30 days."
-        },
-        mixinStandardHelpOptions = true)
-public final class ShiftBenchmark implements Callable<Integer> {
+        })
+public final class ShiftBenchmark extends BenchmarkCommand {
 
     private static final int WARM_UP_DAYS = 30;
     private static final double[] RATES = {1.0 / 30, 1.0 / 7, 1};
-    private static final int INJECTIONS_PER_ITEM = 4;
 
-    @Option(names = "--items", defaultValue = "450", description = "items; default ${DEFAULT-VALUE}")
-    private int items = 1;
+    @Option(names = "--items", description = "items; default ${DEFAULT-VALUE}")
+    private int items = 450;
 
-    @Option(
-            names = "--days",
-            defaultValue = "30",
-            description = "days measured, after 30 days to learn; default ${DEFAULT-VALUE}")
-    private int days = 1;
+    @Option(names = "--days", description = "days measured, after 30 days to learn; default ${DEFAULT-VALUE}")
+    private int days = 30;
 
     @Option(names = "--rate", defaultValue = "20", description = "accesses per hour; default ${DEFAULT-VALUE}")
     private double rate = 1;
 
-    @Option(names = "--seed", defaultValue = "11", description = "default ${DEFAULT-VALUE}")
-    private long seed;
+    @Option(names = "--seed", description = "default ${DEFAULT-VALUE}")
+    private long seed = 11;
 
     @Option(names = "--json", description = "output: the results as JSON; default: standard output")
     private @Nullable Path json;
 
     @Override
-    public Integer call() throws IOException {
+    protected void run(ProgressLog progress) throws IOException {
         if (items < 9 || items > 100_000 || days < 1 || days > 1000 || !(rate >= 0.01 && rate <= 1000)) {
             throw new IllegalArgumentException("items " + items + ", days " + days + ", rate " + rate
                     + ": expected 9 to 100000, 1 to 1000, 0.01 to 1000");
@@ -62,15 +56,12 @@ public final class ShiftBenchmark implements Callable<Integer> {
         report.put("rate", rate);
         report.put("seed", seed);
         report.put("foreshard", foreshard());
-        ObjectMapper mapper = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
-        String text = mapper.writeValueAsString(report);
-        Path file = json;
-        if (file == null) {
+        String text = Report.toJson(report);
+        if (json == null) {
             System.out.println(text);
         } else {
-            Files.writeString(file, text + "\n");
+            Files.writeString(json, text + "\n");
         }
-        return 0;
     }
 
     private Map<String, Object> foreshard() {
@@ -78,9 +69,8 @@ public final class ShiftBenchmark implements Callable<Integer> {
         for (double configured : RATES) {
             System.err.println("foreshard at " + configured + " false alarms per item and day ...");
             ItemAnalyzer analyzer = new ItemAnalyzer(options(configured));
-            PopulationProfiles profiles = Watcher.freshProfiles();
             long start = System.nanoTime();
-            Population population = new Population(items, rate, seed, () -> new Watcher(analyzer, profiles));
+            Population population = new Population(items, rate, seed, analyzer);
             Map<String, Object> figures = falseAlarms(population, configured);
             figures.put("seconds", (System.nanoTime() - start) / 1e9);
             if (configured == RATES[0]) {
@@ -92,10 +82,8 @@ public final class ShiftBenchmark implements Callable<Integer> {
     }
 
     private Map<String, Object> falseAlarms(Population population, double configured) {
-        Tally learning = new Tally();
-        population.pass((long) WARM_UP_DAYS * Demand.HOURS_PER_DAY, learning);
-        Tally measured = new Tally();
-        population.pass((long) days * Demand.HOURS_PER_DAY, measured);
+        Tally learning = population.pass(WARM_UP_DAYS);
+        Tally measured = population.pass(days);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("configured_per_item_day", configured);
         figures.put("while_learning_over_configured", learning.perItemDay() / configured);
@@ -108,13 +96,7 @@ public final class ShiftBenchmark implements Callable<Integer> {
         System.err.println("injecting ...");
         Map<String, Object> report = new LinkedHashMap<>();
         for (Injection injection : Injection.values()) {
-            SplittableRandom random = new SplittableRandom(seed + 1);
-            Delays delays = new Delays();
-            for (Population.Member member : population.members()) {
-                for (int i = 0; i < INJECTIONS_PER_ITEM && member.demand().perHour() == rate; i++) {
-                    delays.add(injection.inject(member.demand(), member.watcher(), population.hour(), random));
-                }
-            }
+            Delays delays = population.inject(injection, rate, new SplittableRandom(seed + 1));
             report.put(injection.label(), delays.report());
         }
         return report;

@@ -1,31 +1,34 @@
 package io.foreshard.benchmarks.shift;
 
+import io.foreshard.core.anomaly.Anomaly;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Alarms per item and day, by what the items are like. Not thread-safe. */
 final class Tally {
 
-    private final Map<String, double[]> groups = new TreeMap<>();
-    private final Map<String, Integer> kinds = new TreeMap<>();
-
-    void count(Demand demand, Watcher.Alarm alarm) {
-        kinds.merge(alarm.kind(), 1, Integer::sum);
-        for (String group : groupsOf(demand)) {
-            groups.computeIfAbsent(group, unseen -> new double[2])[0]++;
+    private record Count(long alarms, double itemDays) {
+        Count plus(Count more) {
+            return new Count(alarms + more.alarms, itemDays + more.itemDays);
         }
     }
 
-    void passed(Demand demand) {
-        for (String group : groupsOf(demand)) {
-            groups.computeIfAbsent(group, unseen -> new double[2])[1] += 1.0 / Demand.HOURS_PER_DAY;
+    private final Map<String, Count> groups = new TreeMap<>();
+    private final Map<String, Integer> kinds = new TreeMap<>();
+
+    /** Counts one hour of an item. */
+    void count(Demand demand, List<Anomaly> alarms) {
+        alarms.forEach(alarm -> kinds.merge(alarm.kind().name(), 1, Integer::sum));
+        for (String group : demand.groups()) {
+            groups.merge(group, new Count(alarms.size(), 1.0 / Demand.HOURS_PER_DAY), Count::plus);
         }
     }
 
     double perItemDay() {
-        double[] all = groups.getOrDefault("all", new double[] {0, 1});
-        return all[0] / all[1];
+        Count all = groups.getOrDefault("all", new Count(0, 1));
+        return all.alarms() / all.itemDays();
     }
 
     Map<String, Integer> kinds() {
@@ -37,19 +40,11 @@ final class Tally {
         Map<String, Object> report = new LinkedHashMap<>();
         groups.forEach((group, counts) -> {
             Map<String, Object> figures = new LinkedHashMap<>();
-            figures.put("alarms", (long) counts[0]);
-            figures.put("per_item_day", counts[0] / counts[1]);
-            figures.put("over_configured", counts[0] / counts[1] / configured);
+            figures.put("alarms", counts.alarms());
+            figures.put("per_item_day", counts.alarms() / counts.itemDays());
+            figures.put("over_configured", counts.alarms() / counts.itemDays() / configured);
             report.put(group, figures);
         });
         return report;
-    }
-
-    private static String[] groupsOf(Demand demand) {
-        return new String[] {"all", demand.kind().label(), rateClass(demand.perHour())};
-    }
-
-    static String rateClass(double perHour) {
-        return perHour < 1 ? "rate_0.2_1" : perHour < 5 ? "rate_1_5" : perHour < 30 ? "rate_5_30" : "rate_30_100";
     }
 }

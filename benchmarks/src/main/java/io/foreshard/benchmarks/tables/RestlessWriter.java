@@ -16,7 +16,7 @@ final class RestlessWriter implements Runnable {
     private final long customer;
     private volatile boolean stops;
     private final AtomicLong purchases = new AtomicLong();
-    private double longestMillis;
+    private final AtomicLong longestNanos = new AtomicLong();
 
     RestlessWriter(List<Shop> shops, long customer) {
         this.shops = shops;
@@ -38,7 +38,7 @@ final class RestlessWriter implements Runnable {
                     continue;
                 }
                 long now = System.nanoTime();
-                note((now - last) / NANOS_PER_MILLI);
+                longestNanos.accumulateAndGet(now - last, Math::max);
                 last = now;
                 purchases.incrementAndGet();
             }
@@ -60,15 +60,9 @@ final class RestlessWriter implements Runnable {
         }
     }
 
-    private synchronized void note(double millis) {
-        longestMillis = Math.max(longestMillis, millis);
-    }
-
     /** Between two purchases since the last call. */
-    synchronized double takeLongestMillis() {
-        double longest = longestMillis;
-        longestMillis = 0;
-        return longest;
+    double takeLongestMillis() {
+        return longestNanos.getAndSet(0) / NANOS_PER_MILLI;
     }
 
     long purchases() {

@@ -1,5 +1,6 @@
 package io.foreshard.benchmarks.tables;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.benchmarks.measure.Limits;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -17,6 +18,7 @@ import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.Percentiles;
+import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,13 +29,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.DoubleStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** What table groups cost an application: pauses by the size of a customer, and throughput with the fence and without. */
 @Command(
@@ -42,20 +40,14 @@ import picocli.CommandLine.Spec;
             "Starts two PostgreSQL that write to disk before they answer, and migrates customers of a shop between them, each beside a writer that never rests.",
             "A pause is the longest time between two purchases of the customer while it is migrated. It has no decision in etcd, and no round trips between regions.",
             "The fence: purchases per second on tables with it and without, in turns."
-        },
-        mixinStandardHelpOptions = true)
-public final class TablesBenchmark implements Callable<Integer> {
+        })
+public final class TablesBenchmark extends BenchmarkCommand {
 
     private static final PartitionId ONE = new PartitionId("one");
     private static final PartitionId TWO = new PartitionId("two");
-    private static final int PERCENTILE = 95;
     private static final int ROUNDS = 15;
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
     private static final int ATTEMPTS = 20;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(names = "--out", required = true, description = "output: JSON")
     private Path out = Path.of("");
@@ -67,14 +59,14 @@ public final class TablesBenchmark implements Callable<Integer> {
             description = "rows of the customers; default ${DEFAULT-VALUE}")
     private List<Long> sizes = List.of();
 
-    @Option(names = "--moves", defaultValue = "20", description = "of each customer; default ${DEFAULT-VALUE}")
-    private int moves = 1;
+    @Option(names = "--moves", description = "of each customer; default ${DEFAULT-VALUE}")
+    private int moves = 20;
 
     private long epoch = 1;
     private double copySeconds;
 
     @Override
-    public Integer call() throws IOException, SQLException, InterruptedException {
+    protected void run(ProgressLog progress) throws IOException, SQLException, InterruptedException {
         Limits.check("--moves", moves, 1, 10_000);
         sizes.forEach(size -> Limits.check("--rows", size, 10, 100_000_000));
         Map<String, Object> report = new LinkedHashMap<>();
@@ -92,12 +84,11 @@ public final class TablesBenchmark implements Callable<Integer> {
             report.put("pauses", pauses);
         }
         Report.writeJson(report, out);
-        return 0;
     }
 
     private void log(String text, Object... arguments) {
-        spec.commandLine().getErr().printf(text + "%n", arguments);
-        spec.commandLine().getErr().flush();
+        console().getErr().printf(text + "%n", arguments);
+        console().getErr().flush();
     }
 
     /** Median over the rounds. */
@@ -163,7 +154,7 @@ public final class TablesBenchmark implements Callable<Integer> {
             throw new IllegalStateException("customer " + customer + " has " + found + " rows of " + written);
         }
         double p50 = Percentiles.nearestRank(pauses, 50);
-        double p95 = Percentiles.nearestRank(pauses, PERCENTILE);
+        double p95 = Percentiles.nearestRank(pauses, 95);
         log(
                 "%,d rows, %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up",
                 rows, found, p50, p95, moves, given);
@@ -174,7 +165,7 @@ public final class TablesBenchmark implements Callable<Integer> {
         report.put("given_up", given);
         report.put("p50_ms", p50);
         report.put("p95_ms", p95);
-        report.put("max_ms", DoubleStream.of(pauses).max().orElse(0));
+        report.put("max_ms", Percentiles.nearestRank(pauses, 100));
         return report;
     }
 

@@ -62,8 +62,7 @@ class AnomalyBenchmarkTest {
     @Test
     void anOffsetOfATimeCounts() throws IOException {
         write("x.csv", "timestamp,value\n2026-01-01T07:30:00+05:30,1\n2026-01-01 02:00:00,1\n");
-        List<MeasurementFile.Row> rows =
-                MeasurementFile.read(folder.resolve("in/x.csv")).rows();
+        List<Measurement> rows = Measurement.read(folder.resolve("in/x.csv"));
         assertEquals(rows.get(1).timestampMillis(), rows.get(0).timestampMillis());
     }
 

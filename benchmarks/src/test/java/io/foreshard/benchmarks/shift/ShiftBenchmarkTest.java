@@ -44,7 +44,7 @@ class ShiftBenchmarkTest {
 
     @Test
     void anHourOfDemandIsTheSameEveryTimeItIsAskedFor() {
-        Demand demand = Demand.of(Demand.Kind.BURSTS, 20, 5);
+        Demand demand = new Demand(Demand.Kind.BURSTS, 20, 5);
         assertArrayEquals(demand.accesses(100, 1), demand.accesses(100, 1));
         double total = 0;
         for (int hour = 0; hour < 24 * 60; hour++) {
