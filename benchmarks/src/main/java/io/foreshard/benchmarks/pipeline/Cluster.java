@@ -7,6 +7,7 @@ import io.foreshard.flink.wire.JobSubmission;
 import io.foreshard.stack.EmbeddedFlink;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.configuration.Configuration;
@@ -29,25 +30,26 @@ final class Cluster implements AutoCloseable {
 
     private final MiniCluster mini;
 
-    private Cluster(MiniCluster mini) {
-        this.mini = mini;
+    /** Where Flink keeps keyed state. */
+    enum StateKind {
+        HEAP,
+        ROCKSDB
     }
 
-    static Cluster start(Path folder, StateKind state, int slots) throws Exception {
+    Cluster(Path folder, StateKind state, int slots) throws Exception {
         Configuration flink = EmbeddedFlink.settings(folder, 0);
-        flink.setString("state.backend.type", state.flinkName());
+        flink.setString("state.backend.type", state == StateKind.HEAP ? "hashmap" : "rocksdb");
         flink.setString("execution.checkpointing.incremental", "true");
         flink.setString("taskmanager.memory.managed.size", MANAGED_MEMORY);
         flink.setString("restart-strategy.type", "none");
         flink.setString("metrics.reporters", "bench");
         flink.setString("metrics.reporter.bench.factory.class", JobMetrics.class.getName());
-        MiniCluster mini = new MiniCluster(new MiniClusterConfiguration.Builder()
+        mini = new MiniCluster(new MiniClusterConfiguration.Builder()
                 .setConfiguration(flink)
                 .setNumTaskManagers(1)
                 .setNumSlotsPerTaskManager(slots)
                 .build());
         mini.start();
-        return new Cluster(mini);
     }
 
     JobID submit(JobDescription job, ForeshardConfiguration configuration) throws Exception {
@@ -65,39 +67,23 @@ final class Cluster implements AutoCloseable {
         return environment;
     }
 
-    /** @throws IllegalStateException if the job has ended */
-    void requireAlive(JobID id) throws Exception {
-        if (mini.getJobStatus(id).get().isTerminalState()) {
-            throw new IllegalStateException("the job " + id + " ended: "
-                    + mini.requestJobResult(id).get().getSerializedThrowable());
-        }
-    }
-
-    /** What a job is waited for. */
-    interface Condition {
-        boolean holds() throws Exception;
-    }
-
     /** @throws IllegalStateException if the job ends before, or the condition does not hold in {@link #PATIENCE} */
-    void await(JobID job, Condition condition) throws Exception {
-        int[] looks = {0};
-        poll(() -> {
-            boolean holds = condition.holds();
-            if (!holds && ++looks[0] % LOOKS_BETWEEN_REQUESTS == 0) {
-                requireAlive(job);
-            }
-            return holds;
-        });
-    }
-
-    private static void poll(Condition condition) throws Exception {
+    void await(JobID job, Callable<Boolean> condition) throws Exception {
         Stopwatch waiting = new Stopwatch();
-        while (!condition.holds()) {
+        for (int looks = 1; !condition.call(); looks++) {
+            if (looks % LOOKS_BETWEEN_REQUESTS == 0 && hasEnded(job) && !condition.call()) {
+                throw new IllegalStateException("the job " + job + " ended: "
+                        + mini.requestJobResult(job).get().getSerializedThrowable());
+            }
             if (waiting.seconds() > PATIENCE.toSeconds()) {
                 throw new IllegalStateException("the job did not reach the expected state within " + PATIENCE);
             }
             Thread.sleep(5);
         }
+    }
+
+    private boolean hasEnded(JobID job) throws Exception {
+        return mini.getJobStatus(job).get().isTerminalState();
     }
 
     /** Takes a checkpoint and returns its statistics. */
@@ -112,7 +98,7 @@ final class Cluster implements AutoCloseable {
 
     void cancel(JobID id) throws Exception {
         mini.cancelJob(id).get();
-        poll(() -> mini.getJobStatus(id).get().isGloballyTerminalState());
+        await(id, () -> mini.getJobStatus(id).get().isGloballyTerminalState());
     }
 
     @Override

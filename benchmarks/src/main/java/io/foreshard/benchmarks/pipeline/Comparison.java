@@ -1,6 +1,7 @@
 package io.foreshard.benchmarks.pipeline;
 
 import io.foreshard.benchmarks.measure.Speed;
+import java.util.concurrent.Callable;
 
 /**
  * Alternates two ways, so that warm-up and disturbances affect both. Immutable.
@@ -15,15 +16,10 @@ record Comparison(Speed one, Speed other) {
     /** A collection takes a tenth of a second, and hits the two ways at random: short runs are repeated more often. */
     private static final double MIN_SECONDS = 10;
 
-    /** Something that is measured. */
-    interface Way {
-        Speed measure() throws Exception;
-    }
-
-    static Comparison of(Way one, Way other) throws Exception {
-        Comparison sum = new Comparison(one.measure(), other.measure());
+    static Comparison of(Callable<Speed> one, Callable<Speed> other) throws Exception {
+        Comparison sum = new Comparison(one.call(), other.call());
         for (int round = 1; round < MIN_ROUNDS || sum.shortest() < MIN_SECONDS; round++) {
-            sum = new Comparison(sum.one.plus(one.measure()), sum.other.plus(other.measure()));
+            sum = new Comparison(sum.one.plus(one.call()), sum.other.plus(other.call()));
         }
         return sum;
     }

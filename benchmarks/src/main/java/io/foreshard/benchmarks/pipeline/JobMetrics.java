@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.Gauge;
 import org.apache.flink.metrics.Metric;
@@ -15,6 +16,8 @@ import org.apache.flink.metrics.reporter.MetricReporterFactory;
 /** Keeps Flink's metrics of the jobs in this JVM at hand. Asking for one costs microseconds, since it is done while speed is measured. Thread-safe. */
 public final class JobMetrics implements MetricReporter, MetricReporterFactory {
 
+    static final String ANALYSIS = "item analysis";
+
     /** By {@code job@name}: the metrics of all operators and instances, each with its operator's name. */
     private static final Map<String, Map<Metric, String>> METRICS = new ConcurrentHashMap<>();
 
@@ -22,23 +25,23 @@ public final class JobMetrics implements MetricReporter, MetricReporterFactory {
     public JobMetrics() {}
 
     /** Sum of a counter over all instances of the operators whose name begins so. */
-    static long count(String job, String operator, String name) {
+    static long count(JobID job, String operator, String name) {
         return metrics(job, operator, name)
                 .filter(Counter.class::isInstance)
                 .mapToLong(metric -> ((Counter) metric).getCount())
                 .sum();
     }
 
-    /** The least value of a gauge over all instances; {@code Long.MIN_VALUE} if there is none. */
-    static long least(String job, String operator, String name) {
-        return metrics(job, operator, name)
+    /** The least watermark of the instances of the analysis; {@code Long.MIN_VALUE} if there is none. */
+    static long watermark(JobID job) {
+        return metrics(job, ANALYSIS, "currentOutputWatermark")
                 .filter(Gauge.class::isInstance)
                 .mapToLong(metric -> ((Number) ((Gauge<?>) metric).getValue()).longValue())
                 .min()
                 .orElse(Long.MIN_VALUE);
     }
 
-    private static Stream<Metric> metrics(String job, String operator, String name) {
+    private static Stream<Metric> metrics(JobID job, String operator, String name) {
         return METRICS.getOrDefault(job + "@" + name, Map.of()).entrySet().stream()
                 .filter(entry -> entry.getValue().startsWith(operator))
                 .map(Map.Entry::getKey);

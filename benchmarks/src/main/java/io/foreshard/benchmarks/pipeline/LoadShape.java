@@ -1,5 +1,7 @@
 package io.foreshard.benchmarks.pipeline;
 
+import io.foreshard.benchmarks.measure.Limits;
+
 /**
  * What accesses are made up. Immutable.
  *
@@ -12,27 +14,12 @@ record LoadShape(long events, int keys, int windows) {
     LoadShape {
         require(events >= 1, "--events " + events + ": expected at least 1");
         require(keys >= 1, "--keys " + keys + ": expected at least 1");
-        require(windows >= 1 && windows <= 700, "--windows " + windows + ": expected 1 to 700");
-    }
-
-    /** The same with another number of accesses. */
-    LoadShape withEvents(long other) {
-        return new LoadShape(other, keys, windows);
-    }
-
-    /** The same with another number of items. */
-    LoadShape withKeys(int other) {
-        return new LoadShape(events, other, windows);
+        Limits.check("--windows", windows, 1, 700);
     }
 
     /** The same items with another load per hour, for another number of hours. */
     LoadShape withWindows(int other, double eventsPerWindow) {
         return new LoadShape(Math.max(1, Math.round(eventsPerWindow * other)), keys, other);
-    }
-
-    /** Of each item in an hour, on average. */
-    double eventsPerItemAndWindow() {
-        return eventsPerWindow() / keys;
     }
 
     /** Event time from the first window's begin to the last one's end, ms. */

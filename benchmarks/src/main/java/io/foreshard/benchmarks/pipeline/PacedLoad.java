@@ -29,7 +29,7 @@ final class PacedLoad {
     private static final int EVENTS_BETWEEN_PROBES = 64;
     private static final long STEP_MILLIS = 5;
 
-    private final PipelinePlan plan;
+    private final int keys;
     private final TimeScale scale;
     private final Topics topics;
     private final Arrivals arrivals;
@@ -40,12 +40,12 @@ final class PacedLoad {
     private long nextProbeMillis;
 
     /** @param eventsPerWindow of all items together */
-    PacedLoad(PipelinePlan plan, TimeScale scale, double eventsPerWindow, Topics topics, Arrivals arrivals) {
-        this.plan = plan;
+    PacedLoad(int keys, TimeScale scale, double eventsPerWindow, Topics topics, Arrivals arrivals) {
+        this.keys = keys;
         this.scale = scale;
         this.topics = topics;
         this.arrivals = arrivals;
-        this.accessesInStep = (int) Math.ceil(eventsPerWindow / plan.shape().keys() / USUAL_FOR_ONE);
+        this.accessesInStep = (int) Math.ceil(eventsPerWindow / keys / USUAL_FOR_ONE);
     }
 
     /** The next accesses of an item out of its way. */
@@ -62,8 +62,7 @@ final class PacedLoad {
             if (event.getTimestamp() < arrivals.awaited()) {
                 topics.send(event);
             } else {
-                topics.send(
-                        event, (partition, appended) -> arrivals.arrived(partition, event.getTimestamp(), appended));
+                topics.send(event, at -> arrivals.arrived(at.partition(), event.getTimestamp(), at.timestamp()));
             }
             if (sent % EVENTS_BETWEEN_PROBES == 0) {
                 probe(load, event.getTimestamp(), probeEveryMillis);
@@ -89,7 +88,7 @@ final class PacedLoad {
     private void probe(AccessLoad load, long eventMillis, long everyMillis) {
         long nowMillis = Duration.between(begin, Instant.now()).toMillis();
         while (nextProbeMillis <= nowMillis) {
-            int item = (int) Math.floorMod(begun * 7919, (long) plan.shape().keys());
+            int item = (int) Math.floorMod(begun * 7919, (long) keys);
             probes.add(new Probe(item, nowMillis, PROBE_STEPS));
             begun++;
             nextProbeMillis += everyMillis;
@@ -106,7 +105,7 @@ final class PacedLoad {
     private void send(AccessLoad load, int item, long eventMillis) {
         for (int i = 0; i < accessesInStep; i++) {
             AccessEvent event = load.access(item, eventMillis, AccessLoad.strangeRegionOf(item));
-            topics.send(event, (partition, appended) -> arrivals.probeArrived(event, appended));
+            topics.send(event, at -> arrivals.probeArrived(event, at.timestamp()));
         }
     }
 }

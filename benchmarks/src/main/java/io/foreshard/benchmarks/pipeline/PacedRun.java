@@ -55,16 +55,13 @@ final class PacedRun {
 
     /** @param origin end of a window of event time; accesses before it are history */
     Map<String, Object> measure(Topics topics, Instant origin) throws Exception {
-        LoadShape history = plan.shape().withWindows(HISTORY_WINDOWS, eventsPerWindow);
-        long begin = origin.toEpochMilli() - history.windows() * AccessLoad.WINDOW_MILLIS;
-        for (AccessLoad load = new AccessLoad(history, begin, plan.seed()); load.hasNext(); ) {
+        long begin = origin.toEpochMilli() - HISTORY_WINDOWS * AccessLoad.WINDOW_MILLIS;
+        for (AccessLoad load = accesses(HISTORY_WINDOWS, begin); load.hasNext(); ) {
             topics.send(load.next());
         }
         topics.flush();
-        Instant now = Instant.now();
-        TimeScale scale = new TimeScale(now, origin, AccessLoad.WINDOW_MILLIS / 1e3 / windowSeconds);
-        ForeshardConfiguration configuration = PipelineJobs.configuration(
-                topics.bootstrapServers(), topics.prefix(), plan.parallelism(), scale, plan.settings());
+        TimeScale scale = new TimeScale(Instant.now(), origin, AccessLoad.WINDOW_MILLIS / 1e3 / windowSeconds);
+        ForeshardConfiguration configuration = topics.configuration(plan.parallelism(), scale, plan.settings());
         JobID job = cluster.submit(PipelineJobs.ANALYZER, configuration);
         long lateness = configuration.analyzer().lateness().toMillis();
         Arrivals arrivals = new Arrivals(
@@ -73,32 +70,27 @@ final class PacedRun {
                 MAX_SETTLING * settlingWindows + measuredWindows,
                 Topics.PARTITIONS);
         progress.log("%,.0f accesses per second in windows of %.1f s", eventsPerWindow / windowSeconds, windowSeconds);
-        PacedLoad paced = new PacedLoad(plan, scale, eventsPerWindow, topics, arrivals);
+        int keys = plan.shape().keys();
+        PacedLoad paced = new PacedLoad(keys, scale, eventsPerWindow, topics, arrivals);
         long measuredFrom = settle(
                 paced,
                 origin.toEpochMilli(),
-                () -> watermark(job) >= arrivals.lastReached() - AccessLoad.WINDOW_MILLIS - lateness - 1);
+                () -> JobMetrics.watermark(job) >= arrivals.lastReached() - AccessLoad.WINDOW_MILLIS - lateness - 1);
         Stopwatch watch = new Stopwatch();
-        AccessLoad measured = live(measuredWindows, measuredFrom);
+        AccessLoad measured = accesses(measuredWindows, measuredFrom);
         paced.run(measured, PacedLoad.OFTEN_MILLIS);
         double achieved = measuredWindows * eventsPerWindow / watch.seconds();
         topics.flush();
         long lastMark = arrivals.lastReached();
-        cluster.await(job, () -> watermark(job) >= lastMark - lateness - 1);
+        cluster.await(job, () -> JobMetrics.watermark(job) >= lastMark - lateness - 1);
         // A checkpoint ends when all output is in its topic, so no late score is missed.
         var unused = cluster.checkpoint(job);
         Map<String, Object> report = latencies(topics, arrivals, measuredFrom);
         report.put("paced_events_per_s", achieved);
         report.put("paced_window_s", windowSeconds);
-        report.put(
-                "paced_accesses_per_item_and_window",
-                eventsPerWindow / plan.shape().keys());
+        report.put("paced_accesses_per_item_and_window", eventsPerWindow / keys);
         cluster.cancel(job);
         return report;
-    }
-
-    private static long watermark(JobID job) {
-        return JobMetrics.least(job.toString(), FullSpeed.ANALYSIS, "currentOutputWatermark");
     }
 
     /**
@@ -113,7 +105,7 @@ final class PacedRun {
         boolean calm = false;
         boolean current = false;
         for (int i = 0; i < MAX_SETTLING && !(calm && current); i++) {
-            paced.run(live(settlingWindows, reached), PacedLoad.RARELY_MILLIS);
+            paced.run(accesses(settlingWindows, reached), PacedLoad.RARELY_MILLIS);
             reached += settlingWindows * AccessLoad.WINDOW_MILLIS;
             calm = compiler.wasCalm();
             current = caughtUp.getAsBoolean();
@@ -126,7 +118,7 @@ final class PacedRun {
         return reached;
     }
 
-    private AccessLoad live(int windows, long beginMillis) {
+    private AccessLoad accesses(int windows, long beginMillis) {
         return new AccessLoad(plan.shape().withWindows(windows, eventsPerWindow), beginMillis, plan.seed());
     }
 
@@ -134,15 +126,15 @@ final class PacedRun {
         RecordCodec<MobilityScore> codec = RecordCodec.of(MobilityScore.class);
         Latencies scores = new Latencies();
         Latencies anomalies = new Latencies();
-        topics.readAll(Topic.MOBILITY_SCORES, (appended, bytes) -> {
-            MobilityScore score = codec.decode(bytes);
+        topics.readAll(Topic.MOBILITY_SCORES, appended -> {
+            MobilityScore score = codec.decode(appended.value());
             if (score.getWindowEnd() < measuredFrom) {
                 return;
             }
             if (score.getTrigger() == ScoreTrigger.SCHEDULED) {
-                measure(scores, arrivals.allReached(score.getWindowEnd()), appended);
+                measure(scores, arrivals.allReached(score.getWindowEnd()), appended.timestamp());
             } else if (score.getTrigger() == ScoreTrigger.ANOMALY) {
-                measure(anomalies, arrivals.probe(score.getCustomerId(), score.getWindowEnd()), appended);
+                measure(anomalies, arrivals.probe(score.getCustomerId(), score.getWindowEnd()), appended.timestamp());
             }
         });
         progress.log("%,d scores and %,d anomalies measured", scores.count(), anomalies.count());

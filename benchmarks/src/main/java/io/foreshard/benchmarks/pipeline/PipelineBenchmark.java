@@ -1,5 +1,7 @@
 package io.foreshard.benchmarks.pipeline;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.benchmarks.measure.Limits;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -9,11 +11,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The analyzer on a real Kafka, beside a job that only decodes the same topic, in one run. */
 @Command(
@@ -29,37 +28,29 @@ import picocli.CommandLine.Spec;
                     + "Kafka. With --parallelism above 1 the backlog is also read with one instance: events_per_s_1, "
                     + "parallel_speedup."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class PipelineBenchmark implements Callable<Integer> {
+public final class PipelineBenchmark extends BenchmarkCommand {
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    @Option(names = "--events", description = "accesses; default ${DEFAULT-VALUE}")
+    private long events = 2_400_000;
 
-    @Option(names = "--events", defaultValue = "2400000", description = "accesses; default ${DEFAULT-VALUE}")
-    private long events;
+    @Option(names = "--keys", description = "items, one per customer; default ${DEFAULT-VALUE}")
+    private int keys = 20_000;
 
-    @Option(names = "--keys", defaultValue = "20000", description = "items, one per customer; default ${DEFAULT-VALUE}")
-    private int keys;
-
-    @Option(names = "--windows", defaultValue = "24", description = "hours of event time; default ${DEFAULT-VALUE}")
-    private int windows;
+    @Option(names = "--windows", description = "hours of event time; default ${DEFAULT-VALUE}")
+    private int windows = 24;
 
     @Option(
             names = "--state",
             defaultValue = "heap",
             description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
-    private StateKind state = StateKind.HEAP;
+    private Cluster.StateKind state = Cluster.StateKind.HEAP;
 
-    @Option(
-            names = "--parallelism",
-            defaultValue = "1",
-            description = "parallel instances of both jobs; default ${DEFAULT-VALUE}")
-    private int parallelism;
+    @Option(names = "--parallelism", description = "parallel instances of both jobs; default ${DEFAULT-VALUE}")
+    private int parallelism = 1;
 
-    @Option(names = "--seed", defaultValue = "1", description = "seed of the accesses; default ${DEFAULT-VALUE}")
-    private long seed;
+    @Option(names = "--seed", description = "seed of the accesses; default ${DEFAULT-VALUE}")
+    private long seed = 1;
 
     @Option(
             names = "--set",
@@ -79,20 +70,16 @@ public final class PipelineBenchmark implements Callable<Integer> {
 
     @Override
     @SuppressWarnings("try") // nothing is lost when the folder stays
-    public Integer call() throws Exception {
+    protected void run(ProgressLog progress) throws Exception {
         LoadShape shape = new LoadShape(events, keys, windows);
-        if (parallelism < 1 || parallelism > 64) {
-            throw new IllegalArgumentException("--parallelism " + parallelism + ": expected 1 to 64");
-        }
+        Limits.check("--parallelism", parallelism, 1, 64);
         PipelinePlan plan = new PipelinePlan(shape, state, parallelism, seed, settings);
-        ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
         try (TemporaryFolder folder = TemporaryFolder.create("pipeline");
                 KafkaServer kafka = KafkaServer.start(
                         folder.resolve("kafka"),
                         KafkaOptions.single().withHeap("768m").withOptimization());
-                Cluster cluster = Cluster.start(folder.resolve("flink"), state, parallelism)) {
+                Cluster cluster = new Cluster(folder.resolve("flink"), state, parallelism)) {
             Report.writeJson(new PipelineRun(plan, cluster, progress).measure(kafka.bootstrapServers()), out);
         }
-        return 0;
     }
 }

@@ -7,4 +7,5 @@ import java.util.Map;
  *
  * @param settings options of foreshard.yaml
  */
-record PipelinePlan(LoadShape shape, StateKind state, int parallelism, long seed, Map<String, String> settings) {}
+record PipelinePlan(
+        LoadShape shape, Cluster.StateKind state, int parallelism, long seed, Map<String, String> settings) {}

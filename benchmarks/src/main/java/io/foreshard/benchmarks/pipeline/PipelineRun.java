@@ -1,7 +1,5 @@
 package io.foreshard.benchmarks.pipeline;
 
-import static java.util.Objects.requireNonNull;
-
 import io.foreshard.benchmarks.measure.CompilerActivity;
 import io.foreshard.benchmarks.measure.Speed;
 import io.foreshard.schemas.codec.Topic;
@@ -12,6 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.runtime.checkpoint.CompletedCheckpointStats;
 
 /** Warms up, measures ceiling and analyzer at full speed, and what the plan compares them with. For one thread. */
 final class PipelineRun {
@@ -33,6 +34,7 @@ final class PipelineRun {
     private final Cluster cluster;
     private final ProgressLog progress;
     private final FullSpeed fullSpeed;
+    private final Map<String, Object> backlog = new LinkedHashMap<>();
 
     /** The end of the last window of all accesses at full speed: the clock's last full hour. */
     private final Instant end = Instant.now().truncatedTo(ChronoUnit.HOURS);
@@ -41,20 +43,20 @@ final class PipelineRun {
         this.plan = plan;
         this.cluster = cluster;
         this.progress = progress;
-        this.fullSpeed = new FullSpeed(cluster, progress, end.toEpochMilli());
+        this.fullSpeed = new FullSpeed(plan, cluster, progress, end.toEpochMilli());
     }
 
     Map<String, Object> measure(String bootstrapServers) throws Exception {
-        try (Topics warm = Topics.create(bootstrapServers, "warm.");
-                Topics topics = Topics.create(bootstrapServers, "run.");
-                Topics paced = Topics.create(bootstrapServers, "paced.")) {
-            warmUp(written(warm, warmUpShape()));
-            PipelineLoad load = written(topics, plan.shape());
-            Map<String, Object> backlog = backlog(load);
+        try (Topics warm = new Topics(bootstrapServers, "warm.");
+                Topics topics = new Topics(bootstrapServers, "run.");
+                Topics paced = new Topics(bootstrapServers, "paced.")) {
+            FullSpeed.Load warming = fullSpeed.write(warm, warmUpShape());
+            warmUp(() -> fullSpeed.ceiling(warming), () -> fullSpeed.analyze(warming, (job, checkpoint) -> {}));
+            FullSpeed.Load load = fullSpeed.write(topics, plan.shape());
+            double full = backlog(load).eventsPerSecond();
             if (plan.parallelism() > 1) {
-                backlog.putAll(speedup(load));
+                speedup(load);
             }
-            double full = (Double) requireNonNull(backlog.get("events_per_s"));
             progress.log("live: accesses as they happen, at half of %,.0f per second", full);
             Map<String, Object> live = new PacedRun(plan, cluster, progress, full).measure(paced, end);
             Map<String, Object> report = planned();
@@ -69,31 +71,21 @@ final class PipelineRun {
         }
     }
 
-    private PipelineLoad written(Topics topics, LoadShape shape) throws Exception {
-        progress.log("writing %,d accesses", shape.events());
-        return PipelineLoad.write(plan, topics, shape, end.toEpochMilli());
-    }
-
     /** Code is warmed up, not state: a million items would take minutes to be made. */
     private LoadShape warmUpShape() {
-        return plan.shape()
-                .withEvents(Math.min(MAX_WARM_UP, plan.shape().events()))
-                .withKeys(Math.min(MAX_WARM_UP_KEYS, plan.shape().keys()));
+        LoadShape all = plan.shape();
+        return new LoadShape(
+                Math.min(MAX_WARM_UP, all.events()), Math.min(MAX_WARM_UP_KEYS, all.keys()), all.windows());
     }
 
-    private void warmUp(PipelineLoad load) throws Exception {
-        int parallelism = plan.parallelism();
-        warmUp(() -> fullSpeed.ceiling(load, parallelism), () -> fullSpeed.analyze(load, parallelism));
-    }
-
-    private void warmUp(Comparison.Way one, Comparison.Way other) throws Exception {
+    private void warmUp(Callable<Speed> one, Callable<Speed> other) throws Exception {
         progress.log("warming up");
         CompilerActivity compiler = new CompilerActivity();
         int rounds = 0;
         boolean calm = false;
         while (rounds < MIN_WARM_UPS || (!calm && rounds < MAX_WARM_UPS)) {
-            var unused = one.measure();
-            unused = other.measure();
+            one.call();
+            other.call();
             calm = compiler.wasCalm();
             rounds++;
         }
@@ -101,22 +93,25 @@ final class PipelineRun {
     }
 
     /** Ceiling and analyzer, and both again, alternating, if that does not take long: the compiler and others on the machine disturb each round in its way. */
-    private Map<String, Object> backlog(PipelineLoad load) throws Exception {
-        int parallelism = plan.parallelism();
+    private Speed backlog(FullSpeed.Load load) throws Exception {
         progress.log("backlog: ceiling and analyzer");
-        Speed ceiling = fullSpeed.ceiling(load, parallelism);
-        FullSpeed.Analyzed first = fullSpeed.start(load, parallelism);
-        Map<String, Object> report = counted(first, load.topics());
-        fullSpeed.end(first.job(), load);
-        Speed speed = first.speed();
-        if (plan.shape().events() <= MAX_REPEATED) {
+        Speed ceiling = fullSpeed.ceiling(load);
+        Speed analyzer = fullSpeed.analyze(load, (job, checkpoint) -> count(job, checkpoint, load.topics()));
+        if (load.events() <= MAX_REPEATED) {
             Comparison more = Comparison.of(
-                    () -> fullSpeed.ceiling(load, parallelism), () -> fullSpeed.analyze(load, parallelism));
+                    () -> fullSpeed.ceiling(load), () -> fullSpeed.analyze(load, (job, checkpoint) -> {}));
             ceiling = ceiling.plus(more.one());
-            speed = speed.plus(more.other());
+            analyzer = analyzer.plus(more.other());
         }
-        report.putAll(speeds(ceiling, speed));
-        return report;
+        double ratio = analyzer.eventsPerCpuSecond() / ceiling.eventsPerCpuSecond();
+        progress.log(
+                "events per CPU second: ceiling %,.0f, analyzer %,.0f, ratio %.3f",
+                ceiling.eventsPerCpuSecond(), analyzer.eventsPerCpuSecond(), ratio);
+        backlog.put("events_per_cpu_s", analyzer.eventsPerCpuSecond());
+        backlog.put("ceiling_events_per_cpu_s", ceiling.eventsPerCpuSecond());
+        backlog.put("ratio", ratio);
+        backlog.put("events_per_s", analyzer.eventsPerSecond());
+        return analyzer;
     }
 
     private Map<String, Object> planned() {
@@ -129,39 +124,23 @@ final class PipelineRun {
         return report;
     }
 
-    private Map<String, Object> counted(FullSpeed.Analyzed analyzed, Topics topics) throws Exception {
-        Map<String, Object> report = new LinkedHashMap<>();
-        report.put("accesses_per_item_and_window", plan.shape().eventsPerItemAndWindow());
-        report.put("accesses_counted", analyzed.counted("accesses"));
-        report.put("windows_closed", analyzed.counted("windowsClosed"));
-        report.put(
-                "state_bytes_per_key",
-                (double) analyzed.checkpoint().getStateSize() / plan.shape().keys());
-        report.put("checkpoint_ms", analyzed.checkpoint().getEndToEndDuration());
-        report.put("scores_emitted", topics.records(Topic.MOBILITY_SCORES));
-        report.put("runs_emitted", topics.records(Topic.ACCESS_RUNS));
-        report.put("anomalies_emitted", topics.records(Topic.ACCESS_ANOMALIES));
-        report.put("dead_letters", topics.records(Topic.DEAD_LETTERS));
-        return report;
+    private void count(JobID job, CompletedCheckpointStats checkpoint, Topics topics) {
+        int keys = plan.shape().keys();
+        backlog.put("accesses_per_item_and_window", plan.shape().eventsPerWindow() / keys);
+        backlog.put("accesses_counted", JobMetrics.count(job, JobMetrics.ANALYSIS, "accesses"));
+        backlog.put("windows_closed", JobMetrics.count(job, JobMetrics.ANALYSIS, "windowsClosed"));
+        backlog.put("state_bytes_per_key", (double) checkpoint.getStateSize() / keys);
+        backlog.put("checkpoint_ms", checkpoint.getEndToEndDuration());
+        backlog.put("scores_emitted", topics.records(Topic.MOBILITY_SCORES));
+        backlog.put("runs_emitted", topics.records(Topic.ACCESS_RUNS));
+        backlog.put("anomalies_emitted", topics.records(Topic.ACCESS_ANOMALIES));
+        backlog.put("dead_letters", topics.records(Topic.DEAD_LETTERS));
     }
 
-    private Map<String, Object> speeds(Speed ceiling, Speed analyzer) {
-        double ratio = analyzer.eventsPerCpuSecond() / ceiling.eventsPerCpuSecond();
-        progress.log(
-                "events per CPU second: ceiling %,.0f, analyzer %,.0f, ratio %.3f",
-                ceiling.eventsPerCpuSecond(), analyzer.eventsPerCpuSecond(), ratio);
-        Map<String, Object> report = new LinkedHashMap<>();
-        report.put("events_per_cpu_s", analyzer.eventsPerCpuSecond());
-        report.put("ceiling_events_per_cpu_s", ceiling.eventsPerCpuSecond());
-        report.put("ratio", ratio);
-        report.put("events_per_s", analyzer.eventsPerSecond());
-        return report;
-    }
-
-    private Map<String, Object> speedup(PipelineLoad load) throws Exception {
+    private void speedup(FullSpeed.Load load) throws Exception {
         int many = plan.parallelism();
-        Comparison.Way alone = () -> fullSpeed.running(load, 1);
-        Comparison.Way together = () -> fullSpeed.running(load, many);
+        Callable<Speed> alone = () -> fullSpeed.running(load, 1);
+        Callable<Speed> together = () -> fullSpeed.running(load, many);
         warmUp(alone, together);
         progress.log("one instance and " + many + ", alternating");
         Comparison speeds = Comparison.of(alone, together);
@@ -169,15 +148,13 @@ final class PipelineRun {
         progress.log(
                 "%d instances are %.2f times as fast as one; %.2f processors in use, and %.2f",
                 many, speedup, speeds.other().cores(), speeds.one().cores());
-        Map<String, Object> report = new LinkedHashMap<>();
-        report.put("events_per_s_1", speeds.one().eventsPerSecond());
-        report.put("events_per_s_" + many, speeds.other().eventsPerSecond());
-        report.put("parallel_speedup", speedup);
-        report.put("cores_1", speeds.one().cores());
-        report.put("cores_" + many, speeds.other().cores());
-        report.put("events_per_cpu_s_1", speeds.one().eventsPerCpuSecond());
-        report.put("events_per_cpu_s_" + many, speeds.other().eventsPerCpuSecond());
-        return report;
+        backlog.put("events_per_s_1", speeds.one().eventsPerSecond());
+        backlog.put("events_per_s_" + many, speeds.other().eventsPerSecond());
+        backlog.put("parallel_speedup", speedup);
+        backlog.put("cores_1", speeds.one().cores());
+        backlog.put("cores_" + many, speeds.other().cores());
+        backlog.put("events_per_cpu_s_1", speeds.one().eventsPerCpuSecond());
+        backlog.put("events_per_cpu_s_" + many, speeds.other().eventsPerCpuSecond());
     }
 
     private static long peakResidentBytes() throws Exception {

@@ -2,6 +2,8 @@ package io.foreshard.benchmarks.pipeline;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
@@ -11,15 +13,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -34,7 +37,6 @@ final class Topics implements AutoCloseable {
     private final String prefix;
     private final String accessLogs;
     private final String bootstrapServers;
-    private final Admin admin;
     private final KafkaProducer<byte[], byte[]> producer;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
     private final Callback written = (unused, problem) -> {
@@ -43,11 +45,16 @@ final class Topics implements AutoCloseable {
         }
     };
 
-    private Topics(String bootstrapServers, String prefix) {
+    /** Creates them. */
+    Topics(String bootstrapServers, String prefix) throws Exception {
         this.prefix = prefix;
         this.accessLogs = name(Topic.ACCESS_LOGS);
         this.bootstrapServers = bootstrapServers;
-        admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers))) {
+            List<NewTopic> topics =
+                    Arrays.stream(Topic.values()).map(this::described).toList();
+            admin.createTopics(topics).all().get();
+        }
         producer = new KafkaProducer<>(
                 ProducerSettings.reliable(
                         Map.of("bootstrap.servers", bootstrapServers, "linger.ms", "20", "batch.size", "131072")),
@@ -55,23 +62,10 @@ final class Topics implements AutoCloseable {
                 new ByteArraySerializer());
     }
 
-    static Topics create(String bootstrapServers, String prefix) throws Exception {
-        Topics topics = new Topics(bootstrapServers, prefix);
-        topics.admin
-                .createTopics(
-                        Arrays.stream(Topic.values()).map(topics::described).toList())
-                .all()
-                .get();
-        return topics;
-    }
-
     private NewTopic described(Topic topic) {
+        String cleanup = topic.compacted() ? "compact" : "delete";
         return new NewTopic(name(topic), partitions(topic), (short) 1)
-                .configs(Map.of(
-                        "message.timestamp.type",
-                        "LogAppendTime",
-                        "cleanup.policy",
-                        topic.compacted() ? "compact" : "delete"));
+                .configs(Map.of("message.timestamp.type", "LogAppendTime", "cleanup.policy", cleanup));
     }
 
     private static int partitions(Topic topic) {
@@ -82,35 +76,22 @@ final class Topics implements AutoCloseable {
         return prefix + topic.topicName();
     }
 
-    String prefix() {
-        return prefix;
-    }
-
-    String bootstrapServers() {
-        return bootstrapServers;
-    }
-
-    /** Called for each record that was appended, with the time by the broker's clock. */
-    interface Appended {
-        void at(int partition, long millis);
-    }
-
-    /** Takes a record's value, and when it was appended. */
-    interface Reader {
-        void record(long appendedMillis, byte[] value);
+    /** Of a job on these topics. */
+    ForeshardConfiguration configuration(int parallelism, TimeScale scale, Map<String, String> settings) {
+        return PipelineJobs.configuration(bootstrapServers, prefix, parallelism, scale, settings);
     }
 
     /** Writes one access without waiting. */
     void send(AccessEvent event) {
-        write(record(event), written);
+        var unused = producer.send(record(event), written);
     }
 
     /** Writes one access without waiting; {@code appended} is called by a thread of Kafka's client. */
-    void send(AccessEvent event, Appended appended) {
-        write(record(event), (metadata, problem) -> {
+    void send(AccessEvent event, Consumer<RecordMetadata> appended) {
+        var unused = producer.send(record(event), (metadata, problem) -> {
             written.onCompletion(metadata, problem);
             if (problem == null) {
-                appended.at(metadata.partition(), metadata.timestamp());
+                appended.accept(metadata);
             }
         });
     }
@@ -122,12 +103,8 @@ final class Topics implements AutoCloseable {
     /** Writes one access to each Kafka partition: event time passes. */
     void sendToAll(AccessEvent event) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            write(new ProducerRecord<>(accessLogs, partition, null, CODEC.encode(event)), written);
+            var unused = producer.send(new ProducerRecord<>(accessLogs, partition, null, CODEC.encode(event)), written);
         }
-    }
-
-    private void write(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        var unused = producer.send(record, callback);
     }
 
     /** Waits until Kafka has all that was written. */
@@ -140,18 +117,15 @@ final class Topics implements AutoCloseable {
     }
 
     /** Reads all records that stand in a topic now. */
-    void readAll(Topic topic, Reader reader) {
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", bootstrapServers),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+    void readAll(Topic topic, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
             List<TopicPartition> partitions = partitionsOf(topic);
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
             Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
             while (partitions.stream()
                     .anyMatch(partition -> consumer.position(partition) < ends.getOrDefault(partition, 0L))) {
-                consumer.poll(Duration.ofSeconds(1)).forEach(found -> reader.record(found.timestamp(), found.value()));
+                consumer.poll(Duration.ofSeconds(1)).forEach(reader);
             }
         }
     }
@@ -163,21 +137,21 @@ final class Topics implements AutoCloseable {
     }
 
     /** How many records stand in a topic. */
-    long records(Topic topic) throws Exception {
-        List<TopicPartition> partitions = partitionsOf(topic);
-        return admin
-                .listOffsets(partitions.stream().collect(Collectors.toMap(p -> p, p -> OffsetSpec.latest())))
-                .all()
-                .get()
-                .values()
-                .stream()
-                .mapToLong(found -> found.offset())
-                .sum();
+    long records(Topic topic) {
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
+            return consumer.endOffsets(partitionsOf(topic)).values().stream().reduce(0L, Long::sum);
+        }
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer() {
+        return new KafkaConsumer<>(
+                Map.of("bootstrap.servers", bootstrapServers),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer());
     }
 
     @Override
     public void close() {
         producer.close(Duration.ofSeconds(5));
-        admin.close(Duration.ofSeconds(5));
     }
 }
