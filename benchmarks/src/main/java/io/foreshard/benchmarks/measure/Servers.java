@@ -5,7 +5,6 @@ import io.foreshard.configuration.Endpoint;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.KafkaServer;
-import io.foreshard.stack.Initialization;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -41,16 +40,6 @@ public final class Servers implements AutoCloseable {
         return ConfigurationDocument.empty(folder)
                 .set("kafka.bootstrapServers", List.of(kafka.bootstrapServers()))
                 .set("etcd.endpoints", List.of(new Endpoint("127.0.0.1", etcd.port())));
-    }
-
-    /** As {@code foreshard init}; if that fails, everything is closed. */
-    public void initialize(Path configuration) {
-        try {
-            Initialization.run(configuration);
-        } catch (RuntimeException e) {
-            close();
-            throw e;
-        }
     }
 
     @Override

@@ -1,15 +1,25 @@
 package io.foreshard.benchmarks.migration;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.executor.MigrationExecutor;
+import io.foreshard.servers.JavaProgram;
+import io.foreshard.servers.PortLease;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
+import io.foreshard.stack.Initialization;
+import io.foreshard.stack.PrometheusText;
+import io.foreshard.stack.Readiness;
+import io.foreshard.stack.proxy.LatencyProxyProcess;
+import io.foreshard.stack.proxy.LinkSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Two regions with a durable store each, etcd, Kafka, and executors once they are asked for. For one thread. */
-final class Deployment implements AutoCloseable {
+final class Deployment {
 
     static final Region REGION = new Region("eu-west");
     static final PartitionId NEAR = new PartitionId("eu-1");
@@ -27,36 +37,29 @@ final class Deployment implements AutoCloseable {
     /** Short: cleaning up belongs to what is measured. */
     static final Duration COOLDOWN = Duration.ofSeconds(1);
 
+    /** As bin/foreshard-executor has them. */
+    private static final List<String> EXECUTOR_JVM = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:NewRatio=1",
+            "-XX:MaxTenuringThreshold=1",
+            "-Dlog4j2.configurationFile=log4j2-executor.xml");
+
+    private static final List<String> PROXY_JVM = List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+    private final MigrationPlan plan;
     private final Path folder;
     private final Path file;
     private final Servers servers;
-    private final List<DistantStore> ways = new ArrayList<>();
-    private final List<ExecutorProgram> executors = new ArrayList<>();
+    private final List<Program> executors = new ArrayList<>();
     private final ForeshardConfiguration configuration;
 
-    private Deployment(MigrationPlan plan, Path folder) throws IOException {
+    /** Starts the stores and initializes everything; all of it ends with the servers. */
+    Deployment(MigrationPlan plan, Servers servers, Path folder) throws IOException, InterruptedException {
+        this.plan = plan;
+        this.servers = servers;
         this.folder = folder;
         this.file = folder.resolve("foreshard.yaml");
-        this.servers = new Servers(folder);
-        ConfigurationDocument document = document(plan);
-        store(document, plan, NEAR, "eu-west");
-        store(document, plan, FAR, "us-east");
-        document.write(file);
-        this.configuration = document.toConfiguration(Map.of());
-    }
-
-    /** Starts the servers and initializes them. */
-    static Deployment start(MigrationPlan plan, Path folder) throws IOException, InterruptedException {
-        Deployment deployment = new Deployment(plan, folder);
-        for (DistantStore way : deployment.ways) {
-            way.awaitReady();
-        }
-        deployment.servers.initialize(deployment.file);
-        return deployment;
-    }
-
-    private ConfigurationDocument document(MigrationPlan plan) {
-        return servers.document()
+        ConfigurationDocument document = servers.document()
                 .set("regions", List.of("eu-west", "us-east"))
                 .set("roundTrips.eu-west.us-east", Duration.ofMillis(80))
                 .set("controlGroup.share", 0)
@@ -67,74 +70,95 @@ final class Deployment implements AutoCloseable {
                 .set("executor.copyItemsPerSecond", 1_000_000)
                 .set("executor.copyBytesPerSecond", "64GiB")
                 .set("executor.cooldown", COOLDOWN);
+        store(document, NEAR, "eu-west");
+        store(document, FAR, "us-east");
+        document.write(file);
+        this.configuration = document.toConfiguration(Map.of());
+        Initialization.run(file);
     }
 
-    private void store(ConfigurationDocument document, MigrationPlan plan, PartitionId id, String region)
-            throws IOException {
+    private void store(ConfigurationDocument document, PartitionId id, String region)
+            throws IOException, InterruptedException {
         String path = "partitions." + id.name() + ".";
         document.set(path + "region", region).set(path + "host", "127.0.0.1");
-        int added = plan.storeRoundTripMillis;
-        StoreChoice kind = plan.store;
-        if (kind == StoreChoice.POSTGRES) {
+        if (plan.store == StoreChoice.POSTGRES) {
             PostgresServer server =
                     servers.opened(PostgresServer.start(folder.resolve(id.name()), PostgresOptions.durable()));
             document.set(path + "kind", "postgres")
-                    .set(path + "port", away(id, server.port(), added))
+                    .set(path + "port", away(id.name(), server.port()))
                     .set(path + "database", server.database())
                     .set(path + "user", server.user())
                     .set(path + "password", new Secret(server.password()));
         } else {
             RedisServer server = servers.opened(RedisServer.start(folder.resolve(id.name()), RedisOptions.store()));
             document.set(path + "kind", "redis")
-                    .set(path + "port", away(id, server.port(), added))
+                    .set(path + "port", away(id.name(), server.port()))
                     .set(path + "password", new Secret(server.password()));
         }
     }
 
-    /** The port at which a store answers so much later. */
-    private int away(PartitionId id, int port, int roundTripMillis) throws IOException {
-        if (roundTripMillis == 0) {
-            return port;
+    /** The port at which a store answers after the added round trip. The proxy is a process of its own: a network does not stop while a client collects garbage. */
+    private int away(String store, int storePort) throws IOException, InterruptedException {
+        if (plan.storeRoundTripMillis == 0) {
+            return storePort;
         }
-        DistantStore store = servers.opened(new DistantStore(id.name(), port, roundTripMillis, folder));
-        ways.add(store);
-        return store.port();
+        int port = servers.opened(PortLease.take()).port();
+        LinkSpec link = new LinkSpec(store, "clients", store, port, storePort, plan.storeRoundTripMillis);
+        Path links = folder.resolve("way-to-" + store + ".json");
+        new ObjectMapper().writeValue(links.toFile(), List.of(link));
+        PortLease control = PortLease.take();
+        List<String> command =
+                Program.java(PROXY_JVM, LatencyProxyProcess.class, "--links", links, "--control-port", control.port());
+        Program proxy = servers.opened(new Program("way-to-" + store, command, Map.of(), control, folder));
+        proxy.await(Readiness.http(proxy.port(), "/links"));
+        return port;
     }
 
     ForeshardConfiguration configuration() {
         return configuration;
     }
 
-    EtcdCounters counters() {
-        return new EtcdCounters(servers.etcd().port());
+    EtcdCounters counters() throws IOException {
+        return EtcdCounters.parse(PrometheusText.read(servers.etcd().port()));
     }
 
     /** Starts executors and waits until they take requests. */
-    void startExecutors(int count) throws InterruptedException {
-        for (int i = 1; i <= count; i++) {
-            executors.add(servers.opened(new ExecutorProgram("executor-" + i, file, folder)));
+    void startExecutors() throws InterruptedException {
+        for (int i = 1; i <= plan.executors; i++) {
+            String id = "executor-" + i;
+            PortLease port = PortLease.take();
+            List<String> command = Program.java(EXECUTOR_JVM, MigrationExecutor.class, "--config", file, "--id", id);
+            Map<String, String> environment = Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port.port()));
+            executors.add(servers.opened(new Program(id, command, environment, port, folder)));
         }
-        for (ExecutorProgram executor : executors) {
-            executor.awaitReady();
+        for (Program executor : executors) {
+            executor.await(Readiness.http(executor.port(), "/ready"));
         }
     }
 
     /** CPU that the executors have used so far. */
     double executorCpuSeconds() {
-        return executors.stream().mapToDouble(ExecutorProgram::cpuSeconds).sum();
+        return executors.stream()
+                .flatMap(executor -> ProcessHandle.of(executor.processId()).stream())
+                .flatMap(handle -> handle.info().totalCpuDuration().stream())
+                .mapToDouble(used -> used.toMillis() / 1e3)
+                .sum();
     }
 
-    /** What lives on the heaps of all executors. */
+    /** What is in use on the heaps of all executors after a full collection. */
     double executorHeapBytes() throws IOException, InterruptedException {
+        Path jcmd = JavaProgram.path().resolveSibling("jcmd");
         double sum = 0;
-        for (ExecutorProgram executor : executors) {
-            sum += executor.heapBytes();
+        for (Program executor : executors) {
+            Process collection = new ProcessBuilder(jcmd.toString(), Long.toString(executor.processId()), "GC.run")
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            if (collection.waitFor() != 0) {
+                throw new IOException(jcmd + " could not reach process " + executor.processId());
+            }
+            sum += PrometheusText.sum(PrometheusText.read(executor.port()), "jvm_memory_used_bytes", "area=\"heap\"");
         }
         return sum;
-    }
-
-    @Override
-    public void close() {
-        servers.close();
     }
 }

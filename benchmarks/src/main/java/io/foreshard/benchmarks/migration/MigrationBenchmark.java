@@ -1,15 +1,14 @@
 package io.foreshard.benchmarks.migration;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.report.Report;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Migrations by real executors, beside the ceilings of etcd and of the stores, in one run. */
 @Command(
@@ -28,13 +27,8 @@ import picocli.CommandLine.Spec;
                     + "send a call every five milliseconds, for a sample of the migrations; pause_round_trips is "
                     + "the same in added round trips."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class MigrationBenchmark implements Callable<Integer> {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+public final class MigrationBenchmark extends BenchmarkCommand {
 
     @Mixin
     private MigrationPlan plan = new MigrationPlan();
@@ -47,14 +41,14 @@ public final class MigrationBenchmark implements Callable<Integer> {
     private Path out = Path.of("");
 
     @Override
-    @SuppressWarnings("try") // nothing is lost when the folder stays
-    public Integer call() throws Exception {
+    protected void run(ProgressLog progress) throws Exception {
         plan.check();
-        ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
         try (TemporaryFolder folder = TemporaryFolder.create("migration");
-                Deployment deployment = Deployment.start(plan, folder.path())) {
-            Report.writeJson(new MigrationRun(plan, deployment, progress).measure(), out);
+                Servers servers = new Servers(folder.path())) {
+            Deployment deployment = new Deployment(plan, servers, folder.path());
+            HomeClient client = servers.opened(new HomeClient(deployment.configuration()));
+            Moves moves = servers.opened(new Moves(deployment.configuration()));
+            Report.writeJson(new MigrationRun(plan, deployment, client, moves, progress).measure(), out);
         }
-        return 0;
     }
 }

@@ -8,11 +8,11 @@ final class MigrationPlan {
 
     private static final int MAX_ITEMS = 1_000_000;
 
-    @Option(names = "--items", defaultValue = "2000", description = "items to move; default ${DEFAULT-VALUE}")
-    int items;
+    @Option(names = "--items", description = "items to move; default ${DEFAULT-VALUE}")
+    int items = 2_000;
 
-    @Option(names = "--value-bytes", defaultValue = "1024", description = "size of each item; default ${DEFAULT-VALUE}")
-    int valueBytes;
+    @Option(names = "--value-bytes", description = "size of each item; default ${DEFAULT-VALUE}")
+    int valueBytes = 1_024;
 
     @Option(
             names = "--store",
@@ -20,39 +20,30 @@ final class MigrationPlan {
             description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
     StoreChoice store = StoreChoice.POSTGRES;
 
-    @Option(names = "--executors", defaultValue = "1", description = "processes; default ${DEFAULT-VALUE}")
-    int executors;
+    @Option(names = "--executors", description = "processes; default ${DEFAULT-VALUE}")
+    int executors = 1;
 
     @Option(
             names = "--concurrency",
-            defaultValue = "64",
             description = "migrations that an executor runs at the same time; default ${DEFAULT-VALUE}, that of the "
                     + "product is 16")
-    int concurrency;
+    int concurrency = 64;
 
     @Option(
             names = "--moves-per-second",
-            defaultValue = "51",
             description = "migrations requested per second in the steady phase, 0 to skip it; default ${DEFAULT-VALUE}")
-    int movesPerSecond;
+    int movesPerSecond = 51;
 
-    @Option(
-            names = "--writers",
-            defaultValue = "4",
-            description = "writers in the steady phase; default ${DEFAULT-VALUE}")
-    int writers;
+    @Option(names = "--writers", description = "writers in the steady phase; default ${DEFAULT-VALUE}")
+    int writers = 4;
 
     @Option(
             names = "--store-round-trip-millis",
-            defaultValue = "0",
             description = "added to every call of a store, for executors and clients alike; default ${DEFAULT-VALUE}")
-    int storeRoundTripMillis;
+    int storeRoundTripMillis = 0;
 
-    @Option(
-            names = "--warm-up",
-            defaultValue = "3000",
-            description = "migrations before the measurement; default ${DEFAULT-VALUE}")
-    int warmUp;
+    @Option(names = "--warm-up", description = "migrations before the measurement; default ${DEFAULT-VALUE}")
+    int warmUp = 3_000;
 
     @Option(
             names = "--watch-heap",

@@ -6,7 +6,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -15,11 +14,10 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.stack.demo.TopicTail;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Collection;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -36,35 +34,32 @@ final class Moves implements AutoCloseable {
     private final RecordCodec<MigrationRequest> requests = RecordCodec.of(MigrationRequest.class);
     private final Map<String, Move> moves = new ConcurrentHashMap<>();
 
-    /**
-     * A migration by its events so far.
-     *
-     * @param committedMillis clock time at which its executor had committed it, 0 before
-     * @param epoch of the new home, 0 before the commit
-     * @param endedMillis clock time at which nothing was left to do, 0 before
-     * @param pauseMicros how long writes were frozen, by its executor, 0 before that is known
-     */
-    record Move(ItemId item, long committedMillis, long epoch, long pauseMicros, long endedMillis, String refusal) {
+    /** A migration by its events so far. Written by the thread that reads them. */
+    static final class Move {
+        volatile boolean committed;
+        /** How long writes were frozen, by its executor; 0 before that is known. */
+        final AtomicLong pauseMicros = new AtomicLong();
+        /** Why it was refused or aborted, else empty. */
+        volatile String refusal = "";
+        /** Clock time at which nothing was left to do, 0 before. */
+        volatile long endedMillis;
 
         boolean ended() {
             return endedMillis > 0;
         }
 
-        boolean committed() {
-            return committedMillis > 0;
-        }
-
-        private Move with(MigrationEvent event) {
-            MigrationState state = event.getState();
-            boolean commit = state == MigrationState.COMMITTED;
-            boolean failed = state == MigrationState.REFUSED || state == MigrationState.ABORTED;
-            return new Move(
-                    item,
-                    commit ? event.getTimestamp() : committedMillis,
-                    commit ? event.getEpoch() : epoch,
-                    Math.max(pauseMicros, event.getPauseMicros()),
-                    failed || state == MigrationState.DONE ? event.getTimestamp() : endedMillis,
-                    failed ? state + " " + event.getCause() + " " + event.getDetail() : refusal);
+        private Move follow(MigrationEvent event) {
+            pauseMicros.accumulateAndGet(event.getPauseMicros(), Math::max);
+            switch (event.getState()) {
+                case COMMITTED -> committed = true;
+                case DONE -> endedMillis = event.getTimestamp();
+                case REFUSED, ABORTED -> {
+                    refusal = event.getState() + " " + event.getCause() + " " + event.getDetail();
+                    endedMillis = event.getTimestamp();
+                }
+                default -> {}
+            }
+            return this;
         }
     }
 
@@ -80,14 +75,16 @@ final class Moves implements AutoCloseable {
                 Map.of(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, "1048576", ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, "50"),
                 Topic.MIGRATION_EVENTS,
                 MigrationEvent.class,
-                event -> moves.computeIfPresent(event.getMigrationId(), (id, move) -> move.with(event)));
+                event -> moves.computeIfPresent(event.getMigrationId(), (id, move) -> move.follow(event)));
     }
 
-    /** Asks for a move. @return the migration's id */
-    String ask(ItemId item, Home from, PartitionId target) {
+    /** Asks for a move to the other one of the two partitions. */
+    Move ask(ItemId item, Home from) {
+        PartitionId target = from.partition().equals(Deployment.NEAR) ? Deployment.FAR : Deployment.NEAR;
         String id = "bench-" + UUID.randomUUID();
-        moves.put(id, new Move(item, 0, 0, 0, 0, ""));
-        Instant now = Instant.now();
+        Move move = new Move();
+        moves.put(id, move);
+        long now = System.currentTimeMillis();
         MigrationRequest request = MigrationRequest.newBuilder()
                 .setId(id)
                 .setCustomerId(item.customerId())
@@ -97,27 +94,14 @@ final class Moves implements AutoCloseable {
                 .setExpectedEpoch(from.epoch())
                 .setVerdict(Verdict.CONFIDENT)
                 .setTrigger(RequestTrigger.OPERATOR)
-                .setCreatedAt(eventMillis(now))
-                .setDeadline(eventMillis(now.plus(DEADLINE)))
+                .setCreatedAt(configuration.timeScale().toEventMillis(now))
+                .setDeadline(configuration.timeScale().toEventMillis(now + DEADLINE.toMillis()))
                 .build();
         var unused = producer.send(new ProducerRecord<>(
                 configuration.kafka().name(Topic.MIGRATION_REQUESTS),
                 RecordKeys.ofCustomer(item.customerId()),
                 requests.encode(request)));
-        return id;
-    }
-
-    private long eventMillis(Instant clock) {
-        return configuration.timeScale().toEventTime(clock).toEpochMilli();
-    }
-
-    Move get(String id) {
-        return moves.getOrDefault(id, new Move(new ItemId("none", "none"), 0, 0, 0, 0, ""));
-    }
-
-    /** How many of these have ended. */
-    long ended(Collection<String> ids) {
-        return ids.stream().filter(id -> get(id).ended()).count();
+        return move;
     }
 
     @Override

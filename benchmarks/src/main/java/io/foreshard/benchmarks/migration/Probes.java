@@ -1,8 +1,8 @@
 package io.foreshard.benchmarks.migration;
 
+import io.foreshard.benchmarks.measure.Latencies;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ItemValue;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -27,7 +27,6 @@ final class Probes implements AutoCloseable {
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final HomeClient client;
-    private final Moves moves;
     private final ItemValue value;
     private final ExecutorService pool;
     private final Semaphore free;
@@ -39,20 +38,19 @@ final class Probes implements AutoCloseable {
      *
      * @param roundTripMillis that each call takes at least
      */
-    Probes(HomeClient client, Moves moves, ItemValue value, int roundTripMillis) {
+    Probes(HomeClient client, ItemValue value, int roundTripMillis) {
         this.client = client;
-        this.moves = moves;
         this.value = value;
         int clients = Math.min(MAX, Math.max(1, roundTripMillis / INTERVAL_MILLIS));
         this.pool = Executors.newFixedThreadPool(clients);
         this.free = new Semaphore(clients);
     }
 
-    void start(ItemId item, String migrationId) {
+    void start(ItemId item, Moves.Move move) {
         if (free.tryAcquire()) {
             running.add(pool.submit(() -> {
                 try {
-                    return follow(item, migrationId);
+                    return follow(item, move);
                 } finally {
                     free.release();
                 }
@@ -61,9 +59,8 @@ final class Probes implements AutoCloseable {
     }
 
     /** @return µs from the first refusal's call until a home had taken a write */
-    private long follow(ItemId item, String migrationId) {
-        long begin = System.nanoTime();
-        long end = begin + MAX_NANOS;
+    private long follow(ItemId item, Moves.Move move) {
+        long end = System.nanoTime() + MAX_NANOS;
         long pause = 0;
         boolean over = false;
         while (System.nanoTime() < end) {
@@ -72,8 +69,7 @@ final class Probes implements AutoCloseable {
                 client.write(item, value);
                 pause = Math.max(pause, System.nanoTime() - asked);
             }
-            Moves.Move move = moves.get(migrationId);
-            if (!over && (pause > 0 || move.committed() || move.ended())) {
+            if (!over && (pause > 0 || move.committed || move.ended())) {
                 over = true;
                 end = System.nanoTime() + AFTER_NANOS;
             }
@@ -83,8 +79,8 @@ final class Probes implements AutoCloseable {
     }
 
     /** Waits for all. @return each pause in µs */
-    List<Long> await() throws Exception {
-        List<Long> all = new ArrayList<>();
+    Latencies await() throws Exception {
+        Latencies all = new Latencies();
         for (Future<Long> pause : running) {
             all.add(pause.get());
         }

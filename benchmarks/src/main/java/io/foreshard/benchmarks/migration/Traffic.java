@@ -3,7 +3,7 @@ package io.foreshard.benchmarks.migration;
 import io.foreshard.benchmarks.measure.Latencies;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ItemValue;
-import java.util.ArrayList;
+import io.foreshard.runtime.Resources;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -13,10 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Writers that each write as fast as they are answered, over all items alike. Thread-safe. */
 final class Traffic implements AutoCloseable {
 
-    private final HomeClient client;
-    private final List<ItemId> items;
-    private final ItemValue value;
-    private final List<Thread> threads = new ArrayList<>();
+    private final Resources threads = new Resources();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
     private volatile boolean closed;
     private Latencies writes = new Latencies();
@@ -35,24 +32,18 @@ final class Traffic implements AutoCloseable {
     }
 
     Traffic(HomeClient client, List<ItemId> items, ItemValue value, int writers) {
-        this.client = client;
-        this.items = items;
-        this.value = value;
         for (int i = 0; i < writers; i++) {
-            int seed = i;
-            Thread thread = new Thread(() -> work(seed), "writer-" + i);
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
+            SplittableRandom random = new SplittableRandom(i);
+            Runnable write = () -> client.write(items.get(random.nextInt(items.size())), value);
+            threads.thread("writer-" + i, () -> repeat(write), () -> closed = true);
         }
     }
 
-    private void work(long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
+    private void repeat(Runnable write) {
         try {
             while (!closed) {
                 long begin = System.nanoTime();
-                client.write(items.get(random.nextInt(items.size())), value);
+                write.run();
                 long micros = (System.nanoTime() - begin) / 1_000;
                 synchronized (this) {
                     writes.add(micros);
@@ -78,13 +69,6 @@ final class Traffic implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        threads.close();
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Measurements of one server or of several one after the other. For one thread. */
 final class Measured {
@@ -27,18 +28,16 @@ final class Measured {
         return byPipeline.getOrDefault(pipeline, List.of());
     }
 
-    double perSecond(int pipeline) {
-        return Percentiles.median(
-                samples(pipeline).stream().map(Sample::perSecond).toList());
+    double median(int pipeline, Function<Sample, Double> figure) {
+        return Percentiles.median(samples(pipeline).stream().map(figure).toList());
     }
 
     Map<String, Object> report() {
         Map<String, Object> report = new LinkedHashMap<>();
-        byPipeline.keySet().forEach(pipeline -> report.put("get_p" + pipeline, perSecond(pipeline)));
-        byPipeline.forEach((pipeline, samples) -> report.put(
-                "cpu_s_per_million_p" + pipeline,
-                Percentiles.median(
-                        samples.stream().map(Sample::cpuSecondsPerMillion).toList())));
+        byPipeline.keySet().forEach(pipeline -> report.put("get_p" + pipeline, median(pipeline, Sample::perSecond)));
+        for (int pipeline : byPipeline.keySet()) {
+            report.put("cpu_s_per_million_p" + pipeline, median(pipeline, Sample::cpuSecondsPerMillion));
+        }
         return report;
     }
 
@@ -55,11 +54,7 @@ final class Measured {
             }
             report.put("ratio_p" + pipeline, Percentiles.median(speeds));
             report.put("cpu_ratio_p" + pipeline, Percentiles.median(costs));
-            report.put(
-                    "backing_cpu_s_per_million_p" + pipeline,
-                    Percentiles.median(samples.stream()
-                            .map(Sample::backingCpuSecondsPerMillion)
-                            .toList()));
+            report.put("backing_cpu_s_per_million_p" + pipeline, median(pipeline, Sample::backingCpuSecondsPerMillion));
         });
         return report;
     }

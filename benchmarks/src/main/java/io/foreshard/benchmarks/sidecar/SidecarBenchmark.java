@@ -1,18 +1,16 @@
 package io.foreshard.benchmarks.sidecar;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.report.Report;
 import io.foreshard.stack.soak.Cores;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Reads through a sidecar, from each tier that may answer, beside the same reads of a Redis, in one run. */
 @Command(
@@ -35,23 +33,17 @@ import picocli.CommandLine.Spec;
                     + "and 500 SETs, to a Redis partition nearby, to the same behind a proxy with a round trip of 80 ms, and "
                     + "to a Redis alone."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false)
-public final class SidecarBenchmark implements Callable<Integer> {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+public final class SidecarBenchmark extends BenchmarkCommand {
 
     @Option(
             names = "--requests",
-            defaultValue = "200000",
             description = "requests per measurement with a pipeline of 1; five times as many with 16; default "
                     + "${DEFAULT-VALUE}")
-    private int requests;
+    private int requests = 200_000;
 
-    @Option(names = "--keys", defaultValue = "50000", description = "number of keys; default ${DEFAULT-VALUE}")
-    private int keys;
+    @Option(names = "--keys", description = "number of keys; default ${DEFAULT-VALUE}")
+    private int keys = 50_000;
 
     @Option(
             names = "--groups",
@@ -60,14 +52,11 @@ public final class SidecarBenchmark implements Callable<Integer> {
             description = "measured beside direct: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
     private Set<Group> groups = EnumSet.allOf(Group.class);
 
-    @Option(
-            names = "--connections",
-            defaultValue = "50",
-            description = "connections of each client; default ${DEFAULT-VALUE}")
-    private int connections;
+    @Option(names = "--connections", description = "connections of each client; default ${DEFAULT-VALUE}")
+    private int connections = 50;
 
-    @Option(names = "--rounds", defaultValue = "5", description = "measurements of each; default ${DEFAULT-VALUE}")
-    private int rounds;
+    @Option(names = "--rounds", description = "measurements of each; default ${DEFAULT-VALUE}")
+    private int rounds = 5;
 
     @Option(
             names = "--quick",
@@ -78,17 +67,14 @@ public final class SidecarBenchmark implements Callable<Integer> {
     private Path out = Path.of("");
 
     @Override
-    @SuppressWarnings("try") // nothing is lost when the folder stays
-    public Integer call() throws Exception {
+    protected void run(ProgressLog progress) throws Exception {
         SidecarPlan plan =
                 quick ? SidecarPlan.quick(connections) : SidecarPlan.full(keys, requests, connections, rounds);
         Cores.require();
-        ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
         try (TemporaryFolder folder = TemporaryFolder.create("sidecar");
-                SidecarDeployment deployment = SidecarDeployment.start(folder.path())) {
-            Map<String, Object> report = new SidecarRun(plan, deployment, progress).measure(EnumSet.copyOf(groups));
-            Report.writeJson(report, out);
+                Servers servers = new Servers(folder.path())) {
+            SidecarDeployment deployment = new SidecarDeployment(servers, folder.path());
+            Report.writeJson(new SidecarRun(plan, deployment, progress).measure(EnumSet.copyOf(groups)), out);
         }
-        return 0;
     }
 }

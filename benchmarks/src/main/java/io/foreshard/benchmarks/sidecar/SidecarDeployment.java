@@ -1,20 +1,28 @@
 package io.foreshard.benchmarks.sidecar;
 
+import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.servers.PortLease;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
+import io.foreshard.sidecar.CacheSidecar;
+import io.foreshard.stack.Initialization;
+import io.foreshard.stack.Readiness;
 import io.foreshard.stack.soak.Cores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One region: etcd, Kafka, a Redis as home and one as cache on the core of the servers, a Redis to compare with, and a sidecar
  * once it is asked for. For one thread.
  */
-final class SidecarDeployment implements AutoCloseable {
+final class SidecarDeployment {
+
+    private static final String REGION = "eu-west";
 
     /** Room for all copies, so that nothing is evicted. */
     private static final long CACHE_BYTES = 512L << 20;
@@ -25,20 +33,15 @@ final class SidecarDeployment implements AutoCloseable {
     private final RedisServer cache;
     private final RedisServer direct;
 
-    private SidecarDeployment(Path folder) throws IOException, InterruptedException {
+    /** Starts the Redis servers and initializes everything; all of it ends with the servers. */
+    SidecarDeployment(Servers servers, Path folder) throws IOException, InterruptedException {
         this.folder = folder;
-        this.servers = new Servers(folder);
+        this.servers = servers;
         this.home = redis("home", RedisOptions.relaxedStore().with("appendonly", "no"));
         this.cache = redis("cache", RedisOptions.cache(CACHE_BYTES));
         this.direct = redis("direct", RedisOptions.cache(CACHE_BYTES));
-    }
-
-    /** Starts the servers and initializes them. */
-    static SidecarDeployment start(Path folder) throws IOException, InterruptedException {
-        SidecarDeployment deployment = new SidecarDeployment(folder);
-        deployment.servers.initialize(deployment.write(Group.LOCAL, deployment.home.port()));
-        Cores.putBehind(deployment.servers.kafka().processId());
-        return deployment;
+        Initialization.run(write(Group.LOCAL, home.port()));
+        Cores.putBehind(servers.kafka().processId());
     }
 
     private RedisServer redis(String name, RedisOptions options) throws IOException, InterruptedException {
@@ -49,33 +52,38 @@ final class SidecarDeployment implements AutoCloseable {
 
     private Path write(Group group, int homePort) throws IOException {
         ConfigurationDocument document = servers.document()
-                .set("regions", List.of(SidecarProgram.REGION))
-                .set("partitions.eu-1.region", SidecarProgram.REGION)
+                .set("regions", List.of(REGION))
+                .set("partitions.eu-1.region", REGION)
                 .set("partitions.eu-1.kind", "redis")
                 .set("partitions.eu-1.host", "127.0.0.1")
                 .set("partitions.eu-1.port", homePort)
                 .set("sidecars.eu-west.bindAddress", "127.0.0.1")
                 .set("sidecar.limits.connections", 11_000)
-                .set("sidecar.cacheTimeToLive", Duration.ofDays(1));
-        group.configure(document, cache);
+                .set("sidecar.cacheTimeToLive", Duration.ofDays(1))
+                .set("sidecar.localCache", group == Group.LOCAL ? "256MiB" : "0B");
+        if (group != Group.HOME) {
+            document.set("caches.eu-west.host", "127.0.0.1").set("caches.eu-west.port", cache.port());
+        }
         Path file = folder.resolve(group.title() + ".yaml");
         document.write(file);
         return file;
     }
 
-    /** A sidecar on the core of the servers; the caller closes it before the next one. */
-    SidecarProgram startSidecar(Group group) throws IOException, InterruptedException {
-        return startSidecar(group, List.of());
-    }
-
-    /** One with options for its JVM. */
-    SidecarProgram startSidecar(Group group, List<String> jvm) throws IOException, InterruptedException {
-        return new SidecarProgram(write(group, home.port()), folder, jvm);
-    }
-
-    /** One whose home is reached through this port. */
-    SidecarProgram startSidecar(int homePort) throws IOException, InterruptedException {
-        return new SidecarProgram(write(Group.HOME, homePort), folder, List.of());
+    /** A sidecar on the core of the servers, once it answers; the caller closes it before the next one. bin/foreshard-sidecar gives no JVM options. */
+    Program startSidecar(Group group, int homePort, String... jvmOptions) throws IOException, InterruptedException {
+        Path file = write(group, homePort);
+        List<String> command =
+                Program.java(List.of(jvmOptions), CacheSidecar.class, "--config", file, "--region", REGION);
+        PortLease port = PortLease.take();
+        Map<String, String> environment = Map.of("FORESHARD_SIDECARS_EU_WEST_PORT", Integer.toString(port.port()));
+        Program sidecar = new Program("sidecar", Cores.on(Cores.SERVER, command), environment, port, folder);
+        try {
+            sidecar.await(Readiness.ping(port.port()));
+            return sidecar;
+        } catch (RuntimeException | InterruptedException e) {
+            sidecar.close();
+            throw e;
+        }
     }
 
     int homePort() {
@@ -93,10 +101,5 @@ final class SidecarDeployment implements AutoCloseable {
 
     Path folder() {
         return folder;
-    }
-
-    @Override
-    public void close() {
-        servers.close();
     }
 }

@@ -1,7 +1,9 @@
 package io.foreshard.benchmarks.sidecar;
 
 import io.foreshard.benchmarks.measure.ProcessCpu;
+import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Stopwatch;
+import io.foreshard.benchmarks.sidecar.Measured.Sample;
 import io.foreshard.servers.PortLease;
 import io.foreshard.stack.proxy.LatencyProxy;
 import io.foreshard.stack.proxy.LinkSpec;
@@ -73,7 +75,7 @@ final class SidecarRun {
         report.put("direct", Map.of());
         boolean written = false;
         for (Group group : groups) {
-            try (SidecarProgram sidecar = deployment.startSidecar(group)) {
+            try (Program sidecar = deployment.startSidecar(group, deployment.homePort())) {
                 if (!written) {
                     progress.log("writing " + plan.keys() + " keys through the sidecar");
                     new Keys(sidecar.port(), plan.keys()).write();
@@ -82,8 +84,8 @@ final class SidecarRun {
                 report.put(group.title(), measure(group, sidecar));
                 if (group == Group.HOME) {
                     progress.log("writes to a home that is near");
-                    report.put("writes_direct", new Writes(directPort, plan.pipelines()).measure());
-                    report.put("writes_near", new Writes(sidecar.port(), plan.pipelines()).measure());
+                    report.put("writes_direct", new Writes().measure(directPort, plan.pipelines()));
+                    report.put("writes_near", new Writes().measure(sidecar.port(), plan.pipelines()));
                 }
             }
         }
@@ -100,14 +102,14 @@ final class SidecarRun {
         try (PortLease port = PortLease.take();
                 LatencyProxy way = new LatencyProxy(List.of(
                         new LinkSpec("home", "clients", "home", port.port(), deployment.homePort(), DISTANCE_MILLIS)));
-                SidecarProgram sidecar = deployment.startSidecar(port.port())) {
-            Map<String, Object> result = new Writes(sidecar.port(), plan.pipelines()).measure();
+                Program sidecar = deployment.startSidecar(Group.HOME, port.port())) {
+            Map<String, Object> result = new Writes().measure(sidecar.port(), plan.pipelines());
             result.put("round_trip_ms", DISTANCE_MILLIS);
             return result;
         }
     }
 
-    private Map<String, Object> measure(Group group, SidecarProgram sidecar) throws Exception {
+    private Map<String, Object> measure(Group group, Program sidecar) throws Exception {
         Keys keys = new Keys(sidecar.port(), plan.keys());
         progress.log(group.title() + ": filling and warming up");
         fill(group, sidecar, keys);
@@ -118,11 +120,10 @@ final class SidecarRun {
         Measured beside = new Measured();
         for (int round = 1; round <= plan.rounds(); round++) {
             for (int pipeline : PIPELINES) {
-                Measured.Sample one = sample(directPort, deployment.direct().processId(), 0, pipeline);
+                Sample one = sample(directPort, deployment.direct().processId(), 0, pipeline);
                 beside.add(pipeline, one);
                 direct.add(pipeline, one);
-                Measured.Sample other =
-                        sample(sidecar.port(), sidecar.processId(), deployment.backingProcess(group), pipeline);
+                Sample other = sample(sidecar.port(), sidecar.processId(), deployment.backingProcess(group), pipeline);
                 measured.add(pipeline, other);
                 progress.log(
                         "%s, pipeline %d, round %d: %.0f per second, direct %.0f; CPU %.2f s per million, direct %.2f",
@@ -136,12 +137,10 @@ final class SidecarRun {
             }
         }
         double share = Served.of(sidecar.port(), group).shareSince(before);
-        if (share < MIN_SHARE) {
-            throw new IllegalStateException(String.format(
-                    Locale.ROOT, "only %.3f of the reads of group %s were %s", share, group.title(), group.counter()));
-        }
+        requireShare("", group, share);
         if (group == Group.LOCAL) {
-            atHalfLoad(sidecar, Math.min(measured.perSecond(1), beside.perSecond(1)) / 2);
+            atHalfLoad(
+                    sidecar, Math.min(measured.median(1, Sample::perSecond), beside.median(1, Sample::perSecond)) / 2);
         }
         Map<String, Object> result = measured.reportBeside(beside);
         result.put("hit_share", share);
@@ -149,7 +148,7 @@ final class SidecarRun {
     }
 
     /** On both cores, until the compiler has little left to do: else it would take the core from what is measured. */
-    private void warmUp(SidecarProgram sidecar) throws Exception {
+    private void warmUp(Program sidecar) throws Exception {
         Cores.release(sidecar.processId());
         Stopwatch since = new Stopwatch();
         double share = 1;
@@ -167,7 +166,7 @@ final class SidecarRun {
     }
 
     /** Reads everything until it comes from where it is to come from. */
-    private void fill(Group group, SidecarProgram sidecar, Keys keys) throws Exception {
+    private void fill(Group group, Program sidecar, Keys keys) throws Exception {
         double share = 0;
         Stopwatch since = new Stopwatch();
         while (share < MIN_SHARE && since.seconds() < MAX_FILL_SECONDS) {
@@ -175,30 +174,29 @@ final class SidecarRun {
             keys.read();
             share = Served.of(sidecar.port(), group).shareSince(before);
         }
+        requireShare("after " + MAX_FILL_SECONDS + " s ", group, share);
+    }
+
+    private static void requireShare(String when, Group group, double share) {
         if (share < MIN_SHARE) {
-            throw new IllegalStateException(String.format(
-                    Locale.ROOT,
-                    "after %d s only %.3f of the reads of group %s were %s",
-                    MAX_FILL_SECONDS,
-                    share,
-                    group.title(),
-                    group.counter()));
+            String text = when + "only %.3f of the reads of group %s were %s";
+            throw new IllegalStateException(String.format(Locale.ROOT, text, share, group.title(), group.counter()));
         }
     }
 
-    private Measured.Sample sample(int port, long process, long backing, int pipeline) throws Exception {
+    private Sample sample(int port, long process, long backing, int pipeline) throws Exception {
         int requests = plan.requests(pipeline);
         double cpu = ProcessCpu.seconds(process);
         double behind = backing > 0 ? ProcessCpu.seconds(backing) : 0;
         double perSecond = client.get(port, pipeline, requests);
         double millions = requests / 1e6;
-        return new Measured.Sample(
+        return new Sample(
                 perSecond,
                 (ProcessCpu.seconds(process) - cpu) / millions,
                 backing > 0 ? (ProcessCpu.seconds(backing) - behind) / millions : 0);
     }
 
-    private void atHalfLoad(SidecarProgram sidecar, double perSecond) throws Exception {
+    private void atHalfLoad(Program sidecar, double perSecond) throws Exception {
         OpenLoop load =
                 new OpenLoop(deployment.folder(), plan.keys(), plan.connections(), perSecond, plan.loadSeconds());
         List<Double> added = new ArrayList<>();

@@ -19,29 +19,18 @@ final class Writes {
     private static final int[] PIPELINES = {1, 16, 500};
     private static final int WARM_UP = 10;
 
-    private final int port;
-    private final int rounds;
     private int customers;
 
-    /** @param rounds pipelines of each length that are timed */
-    Writes(int port, int rounds) {
-        this.port = port;
-        this.rounds = rounds;
-    }
-
-    /** The median time of a pipeline by its length, ms. */
-    Map<String, Object> measure() {
+    /** The median time of a pipeline by its length, ms, of so many rounds. */
+    Map<String, Object> measure(int port, int rounds) {
         Map<String, Object> report = new LinkedHashMap<>();
         try (Jedis jedis = Keys.connect(port)) {
             for (int length : PIPELINES) {
-                for (int i = 0; i < WARM_UP; i++) {
-                    double unused = millis(jedis, length);
-                }
                 List<Double> times = new ArrayList<>();
-                for (int i = 0; i < rounds; i++) {
+                for (int i = 0; i < WARM_UP + rounds; i++) {
                     times.add(millis(jedis, length));
                 }
-                report.put("set_p" + length + "_ms", Percentiles.median(times));
+                report.put("set_p" + length + "_ms", Percentiles.median(times.subList(WARM_UP, times.size())));
             }
         }
         return report;

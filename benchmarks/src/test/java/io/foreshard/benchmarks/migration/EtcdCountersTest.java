@@ -20,13 +20,12 @@ class EtcdCountersTest {
 
     @Test
     void transactionsOfAnyOutcomeAndAppliedProposalsAreCounted() {
-        assertEquals(new EtcdCounters.Reading(42, 1_234_500), EtcdCounters.parse(TEXT));
+        assertEquals(new EtcdCounters(42, 1_234_500), EtcdCounters.parse(TEXT));
     }
 
     @Test
     void whatWasUsedIsTheDifference() {
-        EtcdCounters.Reading before = new EtcdCounters.Reading(40, 1_000);
-        assertEquals(
-                new EtcdCounters.Reading(2, 1_233_500), EtcdCounters.parse(TEXT).minus(before));
+        EtcdCounters before = new EtcdCounters(40, 1_000);
+        assertEquals(new EtcdCounters(2, 1_233_500), EtcdCounters.parse(TEXT).minus(before));
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.benchmarks.measure.Program;
+import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.stack.soak.Keys;
 import io.foreshard.stack.soak.RedisBenchmark;
 import java.io.IOException;
@@ -57,9 +59,10 @@ class SidecarBenchmarkIT {
     @Test
     void ten_thousand_idle_connections_and_two_hundred_busy_ones_fit_into_a_small_heap() throws Exception {
         List<SocketChannel> idle = new ArrayList<>();
-        try (SidecarDeployment deployment = SidecarDeployment.start(folder);
-                SidecarProgram sidecar =
-                        deployment.startSidecar(Group.LOCAL, List.of("-Xmx192m", "-XX:+ExitOnOutOfMemoryError"))) {
+        try (Servers servers = new Servers(folder)) {
+            SidecarDeployment deployment = new SidecarDeployment(servers, folder);
+            Program sidecar = servers.opened(deployment.startSidecar(
+                    Group.LOCAL, deployment.homePort(), "-Xmx192m", "-XX:+ExitOnOutOfMemoryError"));
             for (int i = 0; i < 10_000; i++) {
                 idle.add(SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), sidecar.port())));
                 ping(idle.get(i));
