@@ -1,6 +1,8 @@
 package io.foreshard.benchmarks.placement;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.configuration.SettingRecords;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.ExpectedDemand;
@@ -9,7 +11,6 @@ import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.report.Report;
 import io.foreshard.stack.whatif.AccessLog;
 import io.foreshard.stack.whatif.Comparison;
-import io.foreshard.stack.whatif.Replay;
 import io.foreshard.stack.whatif.RoundTrips;
 import io.foreshard.stack.whatif.Tides;
 import io.foreshard.stack.whatif.WhatIfResult;
@@ -19,13 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** What the planner's placement of a trace costs, beside sixteen fixed rules and the optimum. One thread. */
 @Command(
@@ -36,16 +33,11 @@ import picocli.CommandLine.Spec;
             "The planner is shown with the default settings; without its threshold, cooldown and lead time; and with "
                     + "each region's mean in place of the forecast, which shows what the forecast is worth.",
             "Each item starts in the region of its first access; moves take no time."
-        },
-        mixinStandardHelpOptions = true)
-public final class PlacementBenchmark implements Callable<Integer> {
+        })
+public final class PlacementBenchmark extends BenchmarkCommand {
 
     private static final int DAYS = 42;
-    private static final Replay.Moves IGNORED = (time, item, target) -> {};
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    private static final PlacementSettings DEFAULTS = SettingRecords.defaults(PlacementSettings.class);
 
     @Option(
             names = "--trace",
@@ -53,20 +45,17 @@ public final class PlacementBenchmark implements Callable<Integer> {
                     + "that scripts/whatif reads; default: generated weeks in which demand moves between eight regions")
     private @Nullable Path trace;
 
-    @Option(names = "--seed", defaultValue = "1", description = "of the generated trace; default ${DEFAULT-VALUE}")
-    private long seed;
+    @Option(names = "--seed", description = "of the generated trace; default ${DEFAULT-VALUE}")
+    private long seed = 1;
 
-    @Option(
-            names = "--customers",
-            defaultValue = "400",
-            description = "of the generated trace, with one item each; default ${DEFAULT-VALUE}")
-    private int customers;
+    @Option(names = "--customers", description = "of the generated trace, with one item each; default ${DEFAULT-VALUE}")
+    private int customers = 400;
 
     @Option(
             names = "--cost",
             description = "cost of a move in mean round trips between two regions, above 0; default: that of "
                     + "planner.moveCostRoundTrips")
-    private double cost = SettingRecords.defaults(PlacementSettings.class).moveCostRoundTrips();
+    private double cost = DEFAULTS.moveCostRoundTrips();
 
     @Option(
             names = "--rtt",
@@ -92,64 +81,49 @@ public final class PlacementBenchmark implements Callable<Integer> {
     private List<String> retired = List.of();
 
     @Override
-    public Integer call() throws IOException {
-        ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
+    protected void run(ProgressLog progress) throws IOException {
         if (customers < 1 || customers > 10_000) {
             throw new IllegalArgumentException("--customers " + customers + ": expected 1 to 10,000");
         }
-        Path file = trace;
-        AccessLog log = file == null ? Tides.generate(seed, DAYS, customers, 1) : AccessLog.read(file, progress::log);
+        AccessLog log = trace == null ? Tides.generate(seed, DAYS, customers, 1) : AccessLog.read(trace, progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
         }
-        Path trips = roundTrips;
-        Topology topology = trips == null ? RoundTrips.alike(log.regions()) : RoundTrips.read(trips, log.regions());
+        Topology topology = RoundTrips.read(roundTrips, log.regions());
         Comparison comparison = new Comparison(log, topology, cost, progress::log);
-        PlacementSettings shipped = withCost(SettingRecords.defaults(PlacementSettings.class), cost);
+        PlacementSettings shipped =
+                settings(cost, DEFAULTS.scoreHigh(), DEFAULTS.cooldown(), DEFAULTS.leadTime(), DEFAULTS.tickInterval());
         comparison.plan("Foreshard", shipped);
-        writing(
-                decisions,
-                moves -> comparison.plan(
-                        "Foreshard without threshold, cooldown and lead time",
-                        settings(cost),
-                        forecast -> forecast,
-                        moves));
-        comparison.plan("Foreshard, means in place of forecasts", shipped, PlacementBenchmark::mean, IGNORED);
-        WhatIfResult result = comparison.result(file == null ? "generated, seed " + seed : file.toString(), true);
-        result.print(spec.commandLine().getOut());
-        Path json = out;
-        if (json != null) {
-            Report.writeJson(result, json);
+        List<Comparison.Move> moves =
+                comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
+        if (decisions != null) {
+            write(moves, decisions);
         }
-        return 0;
-    }
-
-    private static PlacementSettings withCost(PlacementSettings settings, double cost) {
-        return new PlacementSettings(
-                settings.rules(),
-                settings.scoreHigh(),
-                settings.benefitConfidence(),
-                cost,
-                settings.cooldown(),
-                settings.leadTime(),
-                settings.requestDeadline(),
-                settings.prefetchTimeToLive(),
-                settings.tickInterval());
+        comparison.plan("Foreshard, means in place of forecasts", shipped, PlacementBenchmark::mean);
+        WhatIfResult result = comparison.result(trace == null ? "generated, seed " + seed : trace.toString(), true);
+        result.print(console().getOut());
+        if (out != null) {
+            Report.writeJson(result, out);
+        }
     }
 
     /** The planner's defaults, but only costs hold a move back. */
     static PlacementSettings settings(double cost) {
-        PlacementSettings defaults = SettingRecords.defaults(PlacementSettings.class);
+        return settings(cost, 0, Duration.ZERO, Duration.ZERO, Duration.ofHours(1));
+    }
+
+    private static PlacementSettings settings(
+            double cost, double scoreHigh, Duration cooldown, Duration leadTime, Duration tickInterval) {
         return new PlacementSettings(
-                defaults.rules(),
-                0,
-                defaults.benefitConfidence(),
+                DEFAULTS.rules(),
+                scoreHigh,
+                DEFAULTS.benefitConfidence(),
                 cost,
-                Duration.ZERO,
-                Duration.ZERO,
-                defaults.requestDeadline(),
-                defaults.prefetchTimeToLive(),
-                Duration.ofHours(1));
+                cooldown,
+                leadTime,
+                DEFAULTS.requestDeadline(),
+                DEFAULTS.prefetchTimeToLive(),
+                tickInterval);
     }
 
     /** The same demand per hour, at any hour. */
@@ -164,15 +138,14 @@ public final class PlacementBenchmark implements Callable<Integer> {
         return new ExpectedDemand(0, Duration.ofHours(1).toMillis(), regions, means, uncertainties);
     }
 
-    private static void writing(@Nullable Path decisions, Consumer<Replay.Moves> replay) throws IOException {
-        if (decisions == null) {
-            replay.accept(IGNORED);
-            return;
-        }
+    private static void write(List<Comparison.Move> moves, Path decisions) throws IOException {
         try (PrintWriter file = new PrintWriter(Files.newBufferedWriter(decisions))) {
             file.println("timestamp_ms,customer_id,data_item,target_region");
-            replay.accept((time, item, target) ->
-                    file.println(time + "," + item.customerId() + "," + item.itemId() + "," + target.name()));
+            for (Comparison.Move move : moves) {
+                ItemId item = move.item();
+                file.println(move.timeMillis() + "," + item.customerId() + "," + item.itemId() + ","
+                        + move.target().name());
+            }
             if (file.checkError()) {
                 throw new IOException("cannot write " + decisions);
             }

@@ -1,5 +1,7 @@
 package io.foreshard.benchmarks.prefetch;
 
+import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.configuration.SettingRecords;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
@@ -16,12 +18,9 @@ import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** What prefetch on the request leaves of a trace's remote accesses, beside a cache alone. One thread. */
 @Command(
@@ -32,18 +31,13 @@ import picocli.CommandLine.Spec;
                     + "a read before that joins the fetch and counts as remote and as late. Writes go to the "
                     + "home and immediately drop all copies of the item. Caches have no size limit. Fetches on hints "
                     + "of the planner are not modelled."
-        },
-        mixinStandardHelpOptions = true)
-public final class PrefetchBenchmark implements Callable<Integer> {
+        })
+public final class PrefetchBenchmark extends BenchmarkCommand {
 
     private static final long SEED = 1;
     private static final int DAYS = 42;
     private static final int CUSTOMERS = 100;
     private static final int ITEMS_PER_CUSTOMER = 8;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Option(
             names = "--trace",
@@ -71,22 +65,19 @@ public final class PrefetchBenchmark implements Callable<Integer> {
             description = "time to live of a copy in seconds or as ISO-8601 (PT10M); default: the sidecar's")
     private @Nullable String timeToLive;
 
-    @Option(names = "--item-bytes", defaultValue = "512", description = "size of every value; default ${DEFAULT-VALUE}")
-    private long itemBytes = 1;
+    @Option(names = "--item-bytes", description = "size of every value; default ${DEFAULT-VALUE}")
+    private long itemBytes = 512;
 
     @Override
-    public Integer call() throws IOException {
+    protected void run(ProgressLog progress) throws IOException {
         ReplaySettings settings = settings();
-        ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
-        Path file = trace;
-        AccessLog log = file == null
+        AccessLog log = trace == null
                 ? Tides.generate(SEED, DAYS, CUSTOMERS, ITEMS_PER_CUSTOMER)
-                : AccessLog.read(file, progress::log);
+                : AccessLog.read(trace, progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
         }
-        Path trips = roundTrips;
-        Topology topology = trips == null ? RoundTrips.alike(log.regions()) : RoundTrips.read(trips, log.regions());
+        Topology topology = RoundTrips.read(roundTrips, log.regions());
         PrefetchReplay cached = new PrefetchReplay(topology, settings, false, (item, to, now) -> {});
         PrefetchReplay ahead = new PrefetchReplay(topology, settings, true, (item, to, now) -> {});
         for (PrefetchReplay replay : List.of(cached, ahead)) {
@@ -98,7 +89,6 @@ public final class PrefetchBenchmark implements Callable<Integer> {
         report.put("settings", settings.report());
         Report.writeJson(report, out);
         progress.log("left %.3f, wasted %.3f; written to %s", report.get("left"), report.get("wasted_share"), out);
-        return 0;
     }
 
     private static Map<String, Object> report(AccessLog log, PrefetchReplay cached, PrefetchReplay ahead) {
@@ -109,25 +99,16 @@ public final class PrefetchBenchmark implements Callable<Integer> {
         report.put("left", cached.remote() > 0 ? (double) ahead.remote() / cached.remote() : 1);
         long fetched = ahead.sum(PrefetchLedger.Counts::fetched);
         long wasted = ahead.sum(PrefetchLedger.Counts::wasted);
-        report.put(
-                "fetches",
-                Map.of(
-                        "total",
-                        fetched,
-                        "useful",
-                        ahead.sum(PrefetchLedger.Counts::useful),
-                        "wasted",
-                        wasted,
-                        "late",
-                        ahead.sum(PrefetchLedger.Counts::late)));
+        long useful = ahead.sum(PrefetchLedger.Counts::useful);
+        long late = ahead.sum(PrefetchLedger.Counts::late);
+        report.put("fetches", Map.of("total", fetched, "useful", useful, "wasted", wasted, "late", late));
         report.put("wasted_share", fetched > 0 ? (double) wasted / fetched : 0.0);
         return report;
     }
 
     private ReplaySettings settings() {
-        SidecarSettings sidecar = ReplaySettings.sidecarDefaults();
-        String given = timeToLive;
-        Duration kept = given == null ? sidecar.cacheTimeToLive() : duration(given);
+        SidecarSettings sidecar = SettingRecords.defaults(SidecarSettings.class);
+        Duration kept = timeToLive == null ? sidecar.cacheTimeToLive() : duration(timeToLive);
         return new ReplaySettings(kept, ReadPath.TIME_TO_LIVE_JITTER, sidecar.prefetchPerSecond(), itemBytes);
     }
 

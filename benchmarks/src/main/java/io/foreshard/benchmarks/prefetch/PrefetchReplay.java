@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A trace through caches with a time to live that fetch ahead on requests as sidecars do: {@link RequestPrefetch} decides. What is
@@ -52,13 +53,9 @@ final class PrefetchReplay {
         if (access.isWrite()) {
             places.values().forEach(place -> place.written(access.item(), now));
         } else {
-            asksHome = place(access.region()).read(access.item(), home, now);
+            asksHome = places.computeIfAbsent(access.region(), Place::new).read(access.item(), home, now);
         }
         remote += asksHome && !home.equals(access.region()) ? 1 : 0;
-    }
-
-    private Place place(Region region) {
-        return places.computeIfAbsent(region, Place::new);
     }
 
     /** Ends the replay: copies that were never read are wasted. */
@@ -82,11 +79,14 @@ final class PrefetchReplay {
                 .sum();
     }
 
-    /** A region with its cache. */
+    /** @param awaited whether it was fetched ahead and has not been asked for yet */
+    private record Copy(long comesAt, long keptUntil, boolean awaited) {}
+
+    /** A region with its cache, which has no bound of bytes: copies come a round trip after they were asked for and are kept for their time to live. */
     private final class Place {
 
         private final Region here;
-        private final RegionCache cache = new RegionCache(settings);
+        private final Map<ItemId, Copy> copies = new HashMap<>();
         private final RequestPrefetch prefetch;
         private final PrefetchLedger<ItemId> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
         private long expiredAt;
@@ -99,30 +99,45 @@ final class PrefetchReplay {
         /** @return whether it took a round trip to the home */
         boolean read(ItemId item, Region home, long now) {
             expire(now);
-            RegionCache.Answer answer = cache.read(item, now, roundTrip(home));
-            switch (answer) {
-                case FIRST_HIT -> ledger.access(item);
-                case FIRST_JOINED -> ledger.join(item);
-                case MISS -> ledger.miss(item);
-                case HIT, JOINED -> {}
+            Copy copy = held(item, now);
+            boolean waits = copy == null || now < copy.comesAt();
+            if (copy == null) {
+                copies.put(item, new Copy(now + roundTrip(home), settings.keptUntilMillis(item, now), false));
+                ledger.miss(item);
+            } else if (!copy.awaited()) {
+                return waits;
+            } else if (waits) {
+                copies.put(item, new Copy(copy.comesAt(), copy.keptUntil(), false));
+                ledger.join(item);
+            } else {
+                long keptUntil = Math.max(copy.keptUntil(), settings.keptUntilMillis(item, now));
+                copies.put(item, new Copy(copy.comesAt(), keptUntil, false));
+                ledger.access(item);
             }
-            boolean use = ahead && answer != RegionCache.Answer.HIT && answer != RegionCache.Answer.JOINED;
-            if (use) {
+            if (ahead) {
                 List<RequestPrefetch.Candidate> next = prefetch.used(item, now);
                 if (!home.equals(here)) {
                     next.forEach(candidate -> consider(candidate, now));
                 }
             }
-            return answer != RegionCache.Answer.HIT && answer != RegionCache.Answer.FIRST_HIT;
+            return waits;
+        }
+
+        /** The copy that is here or on its way. */
+        private @Nullable Copy held(ItemId item, long now) {
+            Copy copy = copies.get(item);
+            return copy != null && now < copy.keptUntil() ? copy : null;
         }
 
         private void consider(RequestPrefetch.Candidate candidate, long now) {
             ItemId item = candidate.item();
             Region home = homes.getOrDefault(item, here);
-            if (!cache.holds(item, now)
+            if (held(item, now) == null
                     && prefetch.decide(candidate.trusted(ledger.trust(false)), home, now)
                             == RequestPrefetch.Verdict.FETCH) {
-                ledger.plan(item, cache.fetchAhead(item, now, roundTrip(home)), candidate);
+                long keptUntil = settings.keptUntilMillis(item, now);
+                copies.put(item, new Copy(now + roundTrip(home), keptUntil, true));
+                ledger.plan(item, keptUntil, candidate);
                 ledger.fetch(item);
                 prefetch.fetched(candidate, home, settings.itemBytes());
                 fetches.fetched(item, here, now);
@@ -130,7 +145,7 @@ final class PrefetchReplay {
         }
 
         void written(ItemId item, long now) {
-            cache.drop(item);
+            copies.remove(item);
             ledger.drop(item);
             prefetch.written(item, now);
         }

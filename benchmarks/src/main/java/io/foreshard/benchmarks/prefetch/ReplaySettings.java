@@ -1,15 +1,11 @@
 package io.foreshard.benchmarks.prefetch;
 
-import io.foreshard.configuration.ConfigurationDocument;
-import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.prefetch.FetchValue;
 import io.foreshard.core.prefetch.RequestPrefetch;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -32,20 +28,6 @@ record ReplaySettings(Duration timeToLive, double jitter, int itemsPerSecond, lo
         if (itemBytes < 1 || itemBytes > 1L << 30) {
             throw new IllegalArgumentException("--item-bytes " + itemBytes + ": expected 1 to 1,073,741,824");
         }
-    }
-
-    /** The defaults of the configuration. */
-    static SidecarSettings sidecarDefaults() {
-        return ConfigurationDocument.empty(Path.of("."))
-                .set("regions", List.of("here"))
-                .set("kafka.bootstrapServers", List.of("127.0.0.1:9092"))
-                .set("etcd.endpoints", List.of("127.0.0.1:2379"))
-                .set("partitions.here-1.region", "here")
-                .set("partitions.here-1.kind", "redis")
-                .set("partitions.here-1.host", "127.0.0.1")
-                .set("partitions.here-1.port", 6379)
-                .toConfiguration(Map.of())
-                .sidecar();
     }
 
     /** Until when a copy is kept that was asked for now; the same in every replay. */

@@ -53,6 +53,7 @@ class BurstTest {
         Replay replay = new Replay(
                 RoundTrips.alike(List.of(HOME, AWAY)),
                 PlacementBenchmark.settings(2),
+                forecast -> forecast,
                 (now, item, target) -> moves.add(item + " to " + target + " " + (now - begin) / 1000.0 + " s"));
         accesses.forEach(replay::accept);
         assertEquals(List.of(), moves);

@@ -94,6 +94,7 @@ class GuaranteesTest {
         Replay replay = new Replay(
                 RoundTrips.alike(REGIONS.subList(0, regions)),
                 PlacementBenchmark.settings(MOVE),
+                forecast -> forecast,
                 (now, item, target) -> {
                     homes.put(item, target);
                     moves[0]++;

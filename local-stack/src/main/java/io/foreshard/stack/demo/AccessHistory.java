@@ -40,21 +40,17 @@ final class AccessHistory {
                 if (millis >= nowMillis) {
                     break;
                 }
-                var unused = producer.send(new ProducerRecord<>(
-                        topic, RecordKeys.ofCustomer(access.item().customerId()), codec.encode(event(access, millis))));
+                AccessEvent event = AccessEvent.newBuilder()
+                        .setCustomerId(access.item().customerId())
+                        .setItemId(access.item().itemId())
+                        .setTimestamp(millis)
+                        .setRegion(access.region().name())
+                        .setOperation(access.isWrite() ? Operation.WRITE : Operation.READ)
+                        .build();
+                byte[] key = RecordKeys.ofCustomer(access.item().customerId());
+                var unused = producer.send(new ProducerRecord<>(topic, key, codec.encode(event)));
             }
             producer.flush();
         }
-    }
-
-    private static AccessEvent event(Access access, long millis) {
-        Operation operation = access.isWrite() ? Operation.WRITE : Operation.READ;
-        return AccessEvent.newBuilder()
-                .setCustomerId(access.item().customerId())
-                .setItemId(access.item().itemId())
-                .setTimestamp(millis)
-                .setRegion(access.region().name())
-                .setOperation(operation)
-                .build();
     }
 }

@@ -17,14 +17,5 @@ interface Client extends AutoCloseable {
     Optional<String> readBack(Region region, ItemId item);
 
     @Override
-    void close();
-
-    /** Opens them. Thread-safe. */
-    interface Source extends AutoCloseable {
-
-        Client open();
-
-        @Override
-        default void close() {}
-    }
+    default void close() {}
 }

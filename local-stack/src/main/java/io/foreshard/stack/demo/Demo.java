@@ -1,11 +1,11 @@
 package io.foreshard.stack.demo;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.StoreKind;
 import io.foreshard.stack.TerminalProgress;
 import io.foreshard.stack.report.CommandLines;
+import io.foreshard.stack.report.Report;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** Runs the whole loop on one machine and reports what it brought. */
 @Command(
@@ -43,7 +44,7 @@ public final class Demo implements Callable<Integer> {
 
     public static void main(String[] arguments) {
         System.exit(CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
-                .registerConverter(Duration.class, DemoDuration::parse)
+                .registerConverter(Duration.class, Demo::duration)
                 .execute(arguments));
     }
 
@@ -56,46 +57,45 @@ public final class Demo implements Callable<Integer> {
         out.printf(
                 "Time: one second stands for %.1f hours; %d accesses in %d s%n",
                 plan.factor() / 3600, plan.workload().accesses().size(), options.duration.toSeconds());
-        DemoResult result;
         try (LocalStack stack = LocalStack.start(plan.stack(), new TerminalProgress(out))) {
-            result = new DemoRun(plan, options, stack, out).run().beside(compared);
+            DemoResult result = new DemoRun(plan, options, stack).run(compared);
             report(result, stack.runFolder());
             stayIfAsked(stack);
+            DemoResult.Writes writes = result.writes();
+            return writes.lost() == 0
+                            && writes.doubled() == 0
+                            && result.owners().doubled() == 0
+                    ? 0
+                    : 1;
         }
-        return result.writes().lost() == 0
-                        && result.writes().doubled() == 0
-                        && result.owners().doubled() == 0
-                ? 0
-                : 1;
     }
 
     private List<DemoResult.Compared> compared() throws IOException, InterruptedException {
-        if (options.compared().isEmpty()) {
+        if (options.compared.isEmpty()) {
             return List.of();
         }
-        String policy = options.compared().get();
+        String policy = options.compared.get();
         DemoPlan plan = DemoPlan.of(options, policy, options.comparedRunFolder());
         out.println("For comparison, with the policy " + policy + ":");
         try (LocalStack stack = LocalStack.start(plan.stack(), new TerminalProgress(out))) {
-            return List.of(new DemoRun(plan, options, stack, out).run().summary(policy));
+            DemoResult run = new DemoRun(plan, options, stack).run(List.of());
+            return List.of(new DemoResult.Compared(policy, run.treated(), run.migrations(), run.wholeRun()));
         }
     }
 
     private void report(DemoResult result, Path runFolder) throws IOException {
-        DemoReport report = new DemoReport();
-        Path page = options.htmlOr(runFolder.resolve("report.html")).toAbsolutePath();
-        report.writeHtml(result, page);
-        if (options.json().isPresent()) {
-            report.writeJson(result, options.json().get());
+        Path page = options.html.orElse(runFolder.resolve("report.html")).toAbsolutePath();
+        DemoReport.writeHtml(result, page);
+        if (options.json.isPresent()) {
+            Report.writeJson(result, options.json.get());
         }
-        out.println(report.terminal(result));
+        out.println(DemoReport.terminal(result));
         out.println("Report: " + page);
     }
 
     private void stayIfAsked(LocalStack stack) throws InterruptedException {
         if (options.stay) {
-            ForeshardConfiguration configuration = stack.configuration();
-            String ports = configuration.regions().stream()
+            String ports = stack.configuration().regions().stream()
                     .map((Region region) -> region + " " + stack.sidecarPort(region))
                     .collect(Collectors.joining(", "));
             out.println("The stack keeps running; sidecars: " + ports + "; configuration " + stack.configurationFile()
@@ -105,30 +105,33 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (options.duration.compareTo(Duration.ofSeconds(20)) < 0) {
-            throw mistake("--duration " + options.duration.toSeconds() + "s: expected 20s or more");
-        }
-        if (options.regions < 2 || options.regions > 6) {
-            throw mistake("--regions " + options.regions + ": expected 2 to 6");
-        }
-        if (options.historyDays < 0 || options.historyDays > 60) {
-            throw mistake("--history " + options.historyDays + ": expected 0 to 60 days");
-        }
-        if (options.tables && options.store != StoreKind.POSTGRES) {
-            throw mistake("--tables needs --store postgres");
-        }
-        if (options.customers() < 10 || options.customers() > 1_000_000) {
-            throw mistake("--customers " + options.customers() + ": expected 10 to 1000000");
-        }
-        if (options.rate() < 1 || options.rate() > 100_000) {
-            throw mistake("--rate " + options.rate() + ": expected 1 to 100000");
-        }
-        if (!(options.control > 0 && options.control < 1)) {
-            throw mistake("--control " + options.control + ": expected a share between 0 and 1, both excluded");
+        long seconds = options.duration.toSeconds();
+        int history = options.historyDays;
+        int customers = options.customers();
+        double control = options.control;
+        require(seconds >= 20, "--duration " + seconds + "s: expected 20s or more");
+        require(options.regions >= 2 && options.regions <= 6, "--regions " + options.regions + ": expected 2 to 6");
+        require(history >= 0 && history <= 60, "--history " + history + ": expected 0 to 60 days");
+        require(!options.tables || options.store == StoreKind.POSTGRES, "--tables needs --store postgres");
+        require(customers >= 10 && customers <= 1_000_000, "--customers " + customers + ": expected 10 to 1000000");
+        require(
+                options.rate() >= 1 && options.rate() <= 100_000,
+                "--rate " + options.rate() + ": expected 1 to 100000");
+        require(
+                control > 0 && control < 1,
+                "--control " + control + ": expected a share between 0 and 1, both excluded");
+    }
+
+    private void require(boolean holds, String mistake) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), mistake);
         }
     }
 
-    private ParameterException mistake(String message) {
-        return new ParameterException(spec.commandLine(), message);
+    static Duration duration(String text) {
+        if (!text.matches("\\d{1,6}[smh]")) {
+            throw new TypeConversionException("'" + text + "' is no duration; expected e.g. 90s, 3m or 1h");
+        }
+        return Duration.parse("PT" + text);
     }
 }

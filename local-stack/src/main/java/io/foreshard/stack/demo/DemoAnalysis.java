@@ -6,12 +6,12 @@ import io.foreshard.core.migration.Cause;
 import io.foreshard.stack.demo.DemoResult.Group;
 import io.foreshard.stack.demo.DemoResult.Migrations;
 import io.foreshard.stack.demo.DemoResult.Slice;
+import io.foreshard.stack.demo.DemoResult.Tables;
 import io.foreshard.stack.demo.DemoResult.Whole;
+import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.demo.Estimate.Count;
 import io.foreshard.stack.report.Percentiles;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,24 +42,32 @@ final class DemoAnalysis {
         this.history = new RunHistory(evidence.served());
     }
 
+    /** Accesses of the control group, or of the others, from one event time until before another. */
+    private record Selection(ControlGroup controlGroup, boolean control, long from, long to) {
+
+        boolean contains(ItemId item, long millis) {
+            return millis >= from && millis < to && controlGroup.contains(item.customerId()) == control;
+        }
+
+        List<ServedAccess> of(List<ServedAccess> accesses) {
+            return accesses.stream()
+                    .filter(access -> contains(access.item(), access.eventMillis()))
+                    .toList();
+        }
+    }
+
     Group treated() {
-        return group(customer -> !controlGroup.contains(customer));
+        return group(new Selection(controlGroup, false, evidence.middleMillis(), Long.MAX_VALUE));
     }
 
     Group control() {
-        return group(controlGroup::contains);
+        return group(new Selection(controlGroup, true, evidence.middleMillis(), Long.MAX_VALUE));
     }
 
-    private Group group(Predicate<String> member) {
-        List<ServedAccess> served = evidence.served().stream()
-                .filter(access -> isLate(access.eventMillis()) && isOf(access.item(), member))
-                .toList();
-        List<ServedAccess> first = history.firstAccesses().stream()
-                .filter(access -> isLate(access.eventMillis()) && isOf(access.item(), member))
-                .toList();
-        double[] latencies = latencies(evidence.observations().stream()
-                .filter(observation -> isLate(observation.eventMillis()) && isOf(observation.item(), member))
-                .toList());
+    private Group group(Selection late) {
+        List<ServedAccess> served = late.of(evidence.served());
+        List<ServedAccess> first = late.of(history.firstAccesses());
+        double[] latencies = latencies(late);
         Estimate remote = Estimate.share(counts(served, ServedAccess::remote), evidence.seed());
         Estimate firstLocal = Estimate.share(counts(first, access -> !access.remote()), evidence.seed());
         int customers = counts(served, ServedAccess::remote).size();
@@ -81,10 +89,6 @@ final class DemoAnalysis {
         List<MoveObserved> late = evidence.moves().stream()
                 .filter(move -> isLate(move.committed() ? move.committedEventMillis() : move.requestedEventMillis()))
                 .toList();
-        double[] pauses = late.stream()
-                .filter(MoveObserved::committed)
-                .mapToDouble(move -> move.pauseMicros() / 1000.0)
-                .toArray();
         Map<String, Long> outcomes = late.stream()
                 .collect(Collectors.groupingBy(DemoAnalysis::outcome, TreeMap::new, Collectors.counting()));
         return new Migrations(
@@ -93,9 +97,25 @@ final class DemoAnalysis {
                 late.stream().filter(move -> move.state().equals("ABORTED")).count(),
                 late.stream().filter(move -> move.state().equals("REFUSED")).count(),
                 late.stream().filter(DemoAnalysis::failed).count(),
-                Percentiles.nearestRank(pauses, 50),
-                Percentiles.nearestRank(pauses, 99),
+                pauseMillis(late, 50),
+                pauseMillis(late, 99),
                 outcomes);
+    }
+
+    /** @param errors pages and purchases that failed */
+    Tables tables(Writes writes, long errors) {
+        long moved =
+                evidence.committed().stream().map(MoveObserved::item).distinct().count();
+        double pause = pauseMillis(evidence.moves(), 95);
+        return new Tables(moved, writes.acknowledged(), writes.lost(), writes.doubled(), errors, pause);
+    }
+
+    private static double pauseMillis(List<MoveObserved> moves, double percent) {
+        double[] pauses = moves.stream()
+                .filter(MoveObserved::committed)
+                .mapToDouble(move -> move.pauseMicros() / 1000.0)
+                .toArray();
+        return Percentiles.nearestRank(pauses, percent);
     }
 
     Whole whole() {
@@ -109,9 +129,9 @@ final class DemoAnalysis {
                         .count(),
                 evidence.observations().size() - evidence.served().size(),
                 Percentiles.nearestRank(lags, 99),
-                remoteShare(evidence.served(), customer -> !controlGroup.contains(customer)),
-                remoteShare(evidence.served(), controlGroup::contains),
-                evidence.moves().stream().filter(MoveObserved::committed).count(),
+                remoteShare(new Selection(controlGroup, false, Long.MIN_VALUE, Long.MAX_VALUE)),
+                remoteShare(new Selection(controlGroup, true, Long.MIN_VALUE, Long.MAX_VALUE)),
+                evidence.committed().size(),
                 evidence.moves().stream().filter(this::isAhead).count());
     }
 
@@ -127,32 +147,22 @@ final class DemoAnalysis {
     }
 
     private Slice slice(long from, long to) {
-        List<ServedAccess> served = evidence.served().stream()
-                .filter(access -> within(access.eventMillis(), from, to))
+        List<MoveObserved> moves = evidence.committed().stream()
+                .filter(move -> move.committedEventMillis() >= from && move.committedEventMillis() < to)
                 .toList();
-        List<Observation> seen = evidence.observations().stream()
-                .filter(observation -> within(observation.eventMillis(), from, to))
-                .toList();
-        List<MoveObserved> moves = evidence.moves().stream()
-                .filter(move -> move.committed() && within(move.committedEventMillis(), from, to))
-                .toList();
-        double[] treated = latencies(seen.stream()
-                .filter(each -> !controlGroup.contains(each.item().customerId()))
-                .toList());
-        double[] control = latencies(seen.stream()
-                .filter(each -> controlGroup.contains(each.item().customerId()))
-                .toList());
+        Selection treated = new Selection(controlGroup, false, from, to);
+        Selection control = new Selection(controlGroup, true, from, to);
         return new Slice(
                 (from - evidence.startMillis()) / 3_600_000.0,
-                remoteShare(served, customer -> !controlGroup.contains(customer)),
-                remoteShare(served, controlGroup::contains),
-                Percentiles.nearestRank(treated, 50),
-                Percentiles.nearestRank(control, 50),
-                Percentiles.nearestRank(treated, 99),
-                Percentiles.nearestRank(control, 99),
+                remoteShare(treated),
+                remoteShare(control),
+                Percentiles.nearestRank(latencies(treated), 50),
+                Percentiles.nearestRank(latencies(control), 50),
+                Percentiles.nearestRank(latencies(treated), 99),
+                Percentiles.nearestRank(latencies(control), 99),
                 moves.size(),
                 moves.stream().filter(this::isAhead).count(),
-                evidence.prefetchHits(from, to));
+                evidence.prefetched(from, to).hits());
     }
 
     private boolean isAhead(MoveObserved move) {
@@ -171,35 +181,23 @@ final class DemoAnalysis {
         return eventMillis >= evidence.middleMillis();
     }
 
-    private static boolean isOf(ItemId item, Predicate<String> member) {
-        return member.test(item.customerId());
+    private double remoteShare(Selection selection) {
+        List<ServedAccess> served = selection.of(evidence.served());
+        return new Count(served.stream().filter(ServedAccess::remote).count(), served.size()).share();
     }
 
-    private static boolean within(long time, long from, long to) {
-        return time >= from && time < to;
-    }
-
-    private static double remoteShare(Collection<ServedAccess> served, Predicate<String> member) {
-        return counts(
-                        served.stream()
-                                .filter(access -> isOf(access.item(), member))
-                                .toList(),
-                        ServedAccess::remote)
-                .stream()
-                .reduce(Count.NONE, Count::plus)
-                .share();
-    }
-
-    private static List<Count> counts(Collection<ServedAccess> accesses, Predicate<ServedAccess> hit) {
-        Map<String, Count> byCustomer = new HashMap<>();
+    private static List<Count> counts(List<ServedAccess> accesses, Predicate<ServedAccess> hit) {
+        Map<String, Count> byCustomer = new TreeMap<>();
         accesses.forEach(access ->
                 byCustomer.merge(access.item().customerId(), new Count(hit.test(access) ? 1 : 0, 1), Count::plus));
-        return List.copyOf(new TreeMap<>(byCustomer).values());
+        return List.copyOf(byCustomer.values());
     }
 
-    private static double[] latencies(List<Observation> observations) {
-        return observations.stream()
+    private double[] latencies(Selection selection) {
+        return evidence.observations().stream()
                 .filter(Observation::answered)
+                .filter(seen ->
+                        selection.contains(seen.access().item(), seen.access().timestampMillis()))
                 .mapToDouble(observation -> observation.latencyNanos() / NANOS_PER_MILLI)
                 .toArray();
     }

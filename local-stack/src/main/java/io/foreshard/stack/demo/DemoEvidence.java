@@ -1,5 +1,6 @@
 package io.foreshard.stack.demo;
 
+import io.foreshard.stack.demo.DemoResult.Prefetch;
 import java.util.List;
 
 /**
@@ -23,26 +24,26 @@ record DemoEvidence(
         List<PrefetchSample> prefetches) {
 
     /** Counters of all sidecars together at one event time. */
-    record PrefetchSample(long eventMillis, double fetched, double hits, double beforeFirstAccess, double wasted) {
-        static final PrefetchSample NONE = new PrefetchSample(0, 0, 0, 0, 0);
+    record PrefetchSample(long eventMillis, long fetched, long hits, long beforeFirstAccess, long wasted) {}
 
-        PrefetchSample minus(PrefetchSample earlier) {
-            return new PrefetchSample(
-                    eventMillis,
-                    fetched - earlier.fetched,
-                    hits - earlier.hits,
-                    beforeFirstAccess - earlier.beforeFirstAccess,
-                    wasted - earlier.wasted);
-        }
-    }
-
-    long prefetchHits(long from, long to) {
-        return Math.round(at(to).minus(at(from)).hits());
+    /** What was counted between two event times. */
+    Prefetch prefetched(long fromMillis, long toMillis) {
+        PrefetchSample from = at(fromMillis);
+        PrefetchSample to = at(toMillis);
+        return new Prefetch(
+                to.fetched - from.fetched,
+                to.hits - from.hits,
+                to.beforeFirstAccess - from.beforeFirstAccess,
+                to.wasted - from.wasted);
     }
 
     /** What was counted over the last half. */
-    PrefetchSample latePrefetches() {
-        return at(Long.MAX_VALUE).minus(at(middleMillis()));
+    Prefetch latePrefetches() {
+        return prefetched(middleMillis(), Long.MAX_VALUE);
+    }
+
+    List<MoveObserved> committed() {
+        return moves.stream().filter(MoveObserved::committed).toList();
     }
 
     /** Event time at which the last half begins. */
@@ -51,12 +52,8 @@ record DemoEvidence(
     }
 
     private PrefetchSample at(long eventMillis) {
-        PrefetchSample latest = PrefetchSample.NONE;
-        for (PrefetchSample sample : prefetches) {
-            if (sample.eventMillis() <= eventMillis) {
-                latest = sample;
-            }
-        }
-        return latest;
+        return prefetches.stream()
+                .filter(sample -> sample.eventMillis() <= eventMillis)
+                .reduce(new PrefetchSample(0, 0, 0, 0, 0), (earlier, later) -> later);
     }
 }

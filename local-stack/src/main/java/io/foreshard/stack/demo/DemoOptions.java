@@ -21,10 +21,7 @@ final class DemoOptions {
             description = "How long to replay, e.g. 90s, 3m, 1h (default: ${DEFAULT-VALUE}).")
     Duration duration = Duration.ofMinutes(3);
 
-    @Option(
-            names = "--seed",
-            defaultValue = "1",
-            description = "Seed of the generated workload (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seed", description = "Seed of the generated workload (default: ${DEFAULT-VALUE}).")
     long seed = 1;
 
     @Option(
@@ -35,13 +32,13 @@ final class DemoOptions {
     boolean tables;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the result as JSON.")
-    private @Nullable Path json;
+    Optional<Path> json = Optional.empty();
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
             description = "Where to write the page (default: report.html in the run folder).")
-    private @Nullable Path html;
+    Optional<Path> html = Optional.empty();
 
     @Option(
             names = "--trace",
@@ -49,11 +46,10 @@ final class DemoOptions {
             description = "Replay these accesses instead of the generated workload: a CSV with columns "
                     + "timestamp_ms,customer_id,region,data_item and optionally operation, or JSON lines as "
                     + "'scripts/foreshard tail access-logs' prints them; plain or .gz.")
-    private @Nullable Path trace;
+    Optional<Path> trace = Optional.empty();
 
     @Option(
             names = "--history",
-            defaultValue = "7",
             paramLabel = "DAYS",
             description = "Days before the replay that Foreshard knows from the customers' access log; 0 for a start "
                     + "without any knowledge (default: ${DEFAULT-VALUE}).")
@@ -69,10 +65,7 @@ final class DemoOptions {
     @Nullable
     Integer givenRate;
 
-    @Option(
-            names = "--regions",
-            defaultValue = "3",
-            description = "How many regions, 2 to 6 (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--regions", description = "How many regions, 2 to 6 (default: ${DEFAULT-VALUE}).")
     int regions = 3;
 
     @Mixin
@@ -80,13 +73,11 @@ final class DemoOptions {
 
     @Option(
             names = "--control",
-            defaultValue = "0.2",
             description = "Share of the customers in the control group (default: ${DEFAULT-VALUE}).")
     double control = 0.2;
 
     @Option(
             names = "--policy",
-            defaultValue = "adaptive",
             description = "Placement policy: adaptive, or follow-last for comparison (default: ${DEFAULT-VALUE}).")
     String policy = "adaptive";
 
@@ -94,7 +85,7 @@ final class DemoOptions {
             names = "--compare",
             paramLabel = "POLICY",
             description = "Replay the same workload with this policy first, on a stack of its own, and report both.")
-    private @Nullable String compared;
+    Optional<String> compared = Optional.empty();
 
     @Option(
             names = "--store",
@@ -111,7 +102,6 @@ final class DemoOptions {
     @Option(
             names = "--run-folder",
             paramLabel = "DIR",
-            defaultValue = "run/demo",
             description = "Logs, data and report go here (default: ${DEFAULT-VALUE}).")
     Path runFolder = Path.of("run/demo");
 
@@ -132,26 +122,9 @@ final class DemoOptions {
         return givenRate != null ? givenRate : tables ? 80 : 250;
     }
 
-    Optional<Path> json() {
-        return Optional.ofNullable(json);
-    }
-
-    Optional<Path> trace() {
-        return Optional.ofNullable(trace);
-    }
-
-    /** The policy to compare with. */
-    Optional<String> compared() {
-        return Optional.ofNullable(compared);
-    }
-
     /** Beside the demo's own. */
     Path comparedRunFolder() {
         Path own = runFolder.toAbsolutePath().normalize();
         return own.resolveSibling(own.getFileName() + "-compared");
-    }
-
-    Path htmlOr(Path fallback) {
-        return html == null ? fallback : html;
     }
 }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What will be replayed, how fast, and on which stack.
@@ -32,13 +33,10 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
 
     private static final Duration ASSUMED_ROUND_TRIP = Duration.ofMillis(100);
 
-    private static final List<Region> REGIONS = List.of(
-            new Region("us-east"),
-            new Region("eu-west"),
-            new Region("ap-northeast"),
-            new Region("us-west"),
-            new Region("ap-south"),
-            new Region("sa-east"));
+    private static final List<Region> REGIONS = Stream.of(
+                    "us-east", "eu-west", "ap-northeast", "us-west", "ap-south", "sa-east")
+            .map(Region::new)
+            .toList();
 
     /** The start of a Monday, so that days and hours of the replay read easily. */
     private static final Instant EVENT_ORIGIN = Instant.parse("2026-01-05T00:00:00Z");
@@ -50,41 +48,10 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
      * @throws IOException with a message for the user if the trace cannot be read
      */
     static DemoPlan of(DemoOptions options, String policy, Path runFolder) throws IOException {
-        DemoPlan plan =
-                options.trace().isPresent() ? trace(options, policy, runFolder) : generated(options, policy, runFolder);
-        return options.tables
-                ? new DemoPlan(plan.workload().ofCustomers(Shop.ITEM), plan.factor(), plan.stack())
-                : plan;
-    }
-
-    private static DemoPlan generated(DemoOptions options, String policy, Path runFolder) {
-        int days = (int) Math.max(MIN_DAYS, options.duration.toMillis() / CLOCK_PER_DAY.toMillis());
-        double factor = Duration.ofDays(days).toMillis() / (double) options.duration.toMillis();
-        double accessesPerDay = options.rate() * (options.duration.toMillis() / 1000.0) / days;
-        List<Region> regions = REGIONS.subList(0, options.regions);
-        Workload workload = GeneratedWorkload.generate(
-                regions, options.customers(), options.historyDays, days, accessesPerDay, options.seed);
-        return new DemoPlan(workload, factor, stack(options, policy, runFolder, regions, factor));
-    }
-
-    private static DemoPlan trace(DemoOptions options, String policy, Path runFolder) throws IOException {
-        double most = Duration.ofDays(1).toMillis() / (double) CLOCK_PER_TRACE_DAY.toMillis();
-        Duration span = Duration.ofMillis((long) (options.duration.toMillis() * most));
-        int accesses = (int) Math.min(Integer.MAX_VALUE, options.rate() * Math.max(1, options.duration.toSeconds()));
-        Workload workload = TraceWorkload.read(
-                options.trace().orElseThrow(),
-                options.regions,
-                Duration.ofDays(options.historyDays),
-                span,
-                accesses,
-                System.err::println);
+        Workload workload = options.trace.isPresent() ? trace(options, options.trace.get()) : generated(options);
+        List<Region> regions = options.trace.isPresent() ? workload.regions() : REGIONS.subList(0, options.regions);
         double factor = Math.max(1, workload.span().toMillis() / (double) options.duration.toMillis());
-        return new DemoPlan(workload, factor, stack(options, policy, runFolder, workload.regions(), factor));
-    }
-
-    private static StackOptions stack(
-            DemoOptions options, String policy, Path runFolder, List<Region> regions, double factor) {
-        return StackOptions.defaults(runFolder).with(stack -> {
+        StackOptions stackOptions = StackOptions.defaults(runFolder).with(stack -> {
             stack.regions = regions;
             stack.roundTrips = RegionDistances.between(regions, options.roundTrips.given(), DemoPlan::assumed);
             stack.store = options.store;
@@ -94,6 +61,22 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
             stack.settings.putAll(options.settings);
         });
+        return new DemoPlan(options.tables ? workload.ofCustomers(Shop.ITEM) : workload, factor, stackOptions);
+    }
+
+    private static Workload generated(DemoOptions options) {
+        int days = (int) Math.max(MIN_DAYS, options.duration.toMillis() / CLOCK_PER_DAY.toMillis());
+        double accessesPerDay = options.rate() * (options.duration.toMillis() / 1000.0) / days;
+        List<Region> regions = REGIONS.subList(0, options.regions);
+        return GeneratedWorkload.generate(
+                regions, options.customers(), options.historyDays, days, accessesPerDay, options.seed);
+    }
+
+    private static Workload trace(DemoOptions options, Path file) throws IOException {
+        Duration past = Duration.ofDays(options.historyDays);
+        Duration span = options.duration.multipliedBy(Duration.ofDays(1).dividedBy(CLOCK_PER_TRACE_DAY));
+        int accesses = (int) Math.min(Integer.MAX_VALUE, options.rate() * Math.max(1, options.duration.toSeconds()));
+        return TraceWorkload.read(file, options.regions, past, span, accesses, System.err::println);
     }
 
     /** A trace may name its regions as it likes. */

@@ -1,141 +1,107 @@
 package io.foreshard.stack.demo;
 
+import io.foreshard.stack.demo.DemoResult.Group;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.stack.report.Report;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a result as JSON, as a self-contained page, and as a few lines for the terminal. */
+/** Writes a result as a self-contained page, and as a few lines for the terminal. */
 final class DemoReport {
 
-    void writeJson(DemoResult result, Path file) throws IOException {
-        Report.writeJson(result, file);
+    private final DemoResult result;
+    private final StringBuilder text = new StringBuilder(System.lineSeparator());
+
+    private DemoReport(DemoResult result) {
+        this.result = result;
     }
 
-    void writeHtml(DemoResult result, Path file) throws IOException {
+    static void writeHtml(DemoResult result, Path file) throws IOException {
         Report.writeHtml(DemoReport.class, "report.html", result, file);
     }
 
-    String terminal(DemoResult result) {
-        DemoResult.Group treated = result.treated();
-        DemoResult.Group control = result.control();
-        StringBuilder text = new StringBuilder();
-        text.append(System.lineSeparator());
-        line(text, "%s", result.workload());
-        placements(text, result);
-        line(text, "Beside a control group:%23s%12s", "treated", "control");
-        line(
-                text,
-                "  answered by another region   %15.1f%%%11.1f%%",
-                percent(treated.remoteShare()),
-                percent(control.remoteShare()));
-        line(
-                text,
-                "    95 %% interval              %16s%12s",
-                interval(treated.remoteShareLower(), treated.remoteShareUpper()),
-                interval(control.remoteShareLower(), control.remoteShareUpper()));
-        line(text, "  median latency, ms           %16.1f%12.1f", treated.p50Ms(), control.p50Ms());
-        line(text, "  99th percentile, ms          %16.1f%12.1f", treated.p99Ms(), control.p99Ms());
-        DemoResult.Migrations moves = result.migrations();
-        line(
-                text,
-                "Migrations: %d committed, %d of them before the first access from the new region; %d aborted, "
-                        + "%d refused, %d failed",
-                moves.done(),
-                moves.ahead(),
-                moves.aborted(),
-                moves.refused(),
-                moves.failed());
-        moves.outcomes().forEach((outcome, count) -> line(text, "  %-34s%6d", outcome, count));
-        result.compared().forEach(other -> compare(text, result, other));
+    static String terminal(DemoResult result) {
+        return new DemoReport(result).lines();
+    }
+
+    private String lines() {
+        line("%s", result.workload());
+        // The same table as on the page.
+        line("%-24s%12s%14s%13s%10s", "Last half of the run:", "Foreshard", "first region", "follow last", "optimum");
+        placements("paid a round trip, %", one -> format("%.1f", 100 * one.paidRoundTripShare()));
+        placements("moves", Placement::moves);
+        placements("cross-region reads", Placement::crossRegionReads);
+        placements("cross-region MB", one -> format("%.2f", one.crossRegionBytes() / 1e6));
+        placements("transfer, USD", one -> format("%.6f", one.costUsd()));
+        line("Beside a control group:%23s%12s", "treated", "control");
+        groups("answered by another region", DemoReport::remote);
+        groups(
+                "  95 % interval",
+                one -> format("%.1f–%.1f", 100 * one.remoteShareLower(), 100 * one.remoteShareUpper()));
+        groups("median latency, ms", one -> format("%.1f", one.p50Ms()));
+        groups("99th percentile, ms", one -> format("%.1f", one.p99Ms()));
+        migrations(result.migrations());
+        DemoResult.Prefetch prefetch = result.prefetch();
         DemoResult.Tables tables = result.tables();
         if (tables == null) {
             line(
-                    text,
                     "Prefetch: %d copies fetched, %d reads answered from them, %d of these the first after a change "
                             + "of region; %d copies never read",
-                    result.prefetch().fetched(),
-                    result.prefetch().hits(),
-                    result.prefetch().beforeFirstAccess(),
-                    result.prefetch().wasted());
+                    prefetch.fetched(), prefetch.hits(), prefetch.beforeFirstAccess(), prefetch.wasted());
         } else {
             line(
-                    text,
                     "Shop: %d customers moved to another database; %d purchases, %d pages failed; 95%% of the pauses took less than %.0f ms",
-                    tables.customersMoved(),
-                    tables.purchases(),
-                    tables.errors(),
-                    tables.pauseP95Ms());
+                    tables.customersMoved(), tables.purchases(), tables.errors(), tables.pauseP95Ms());
         }
+        DemoResult.Writes writes = result.writes();
+        DemoResult.Owners owners = result.owners();
         line(
-                text,
                 "Check: %d acknowledged writes, %d lost, %d applied twice; %d items, %d with two owners",
-                result.writes().acknowledged(),
-                result.writes().lost(),
-                result.writes().doubled(),
-                result.owners().checked(),
-                result.owners().doubled());
+                writes.acknowledged(), writes.lost(), writes.doubled(), owners.checked(), owners.doubled());
         return text.toString();
     }
 
-    /** The same table as on the page. */
-    private static void placements(StringBuilder text, DemoResult result) {
-        List<Placement> placements =
-                List.of(result.foreshard(), result.firstRegion(), result.followLast(), result.optimum());
+    private void migrations(DemoResult.Migrations moves) {
         line(
-                text,
-                "%-24s%12s%14s%13s%10s",
-                "Last half of the run:",
-                "Foreshard",
-                "first region",
-                "follow last",
-                "optimum");
-        row(text, "paid a round trip, %", "%.1f", placements, one -> percent(one.paidRoundTripShare()));
-        row(text, "moves", "%.0f", placements, one -> (double) one.moves());
-        row(text, "cross-region reads", "%.0f", placements, one -> (double) one.crossRegionReads());
-        row(text, "cross-region MB", "%.2f", placements, one -> one.crossRegionBytes() / 1e6);
-        row(text, "transfer, USD", "%.6f", placements, Placement::costUsd);
+                "Migrations: %d committed, %d of them before the first access from the new region; %d aborted, "
+                        + "%d refused, %d failed",
+                moves.done(), moves.ahead(), moves.aborted(), moves.refused(), moves.failed());
+        moves.outcomes().forEach((outcome, count) -> line("  %-34s%6d", outcome, count));
+        for (DemoResult.Compared other : result.compared()) {
+            line("Same workload, last half:%20s%12s", "this run", other.policy());
+            pair("remote accesses, treated", remote(result.treated()), remote(other.treated()));
+            pair("migrations done", moves.done(), other.migrations().done());
+        }
     }
 
-    private static void row(
-            StringBuilder text,
-            String name,
-            String format,
-            List<Placement> placements,
-            ToDoubleFunction<Placement> value) {
-        Object[] cells = placements.stream()
-                .map(one -> String.format(Locale.ROOT, format, value.applyAsDouble(one)))
+    private void placements(String name, Function<Placement, Object> cell) {
+        Object[] cells = Stream.of(result.foreshard(), result.firstRegion(), result.followLast(), result.optimum())
+                .map(cell)
                 .toArray();
-        line(text, "  " + String.format("%-22s", name).replace("%", "%%") + "%12s%14s%13s%10s", cells);
+        line("  %-22s%s", name, format("%12s%14s%13s%10s", cells));
     }
 
-    private static void compare(StringBuilder text, DemoResult result, DemoResult.Compared other) {
-        line(text, "Same workload, last half:%20s%12s", "this run", other.policy());
-        line(
-                text,
-                "  remote accesses, treated     %15.1f%%%11.1f%%",
-                percent(result.treated().remoteShare()),
-                percent(other.treated().remoteShare()));
-        line(
-                text,
-                "  migrations done              %16d%12d",
-                result.migrations().done(),
-                other.migrations().done());
+    private void groups(String name, Function<Group, String> cell) {
+        pair(name, cell.apply(result.treated()), cell.apply(result.control()));
     }
 
-    private static void line(StringBuilder text, String format, @Nullable Object... values) {
-        text.append(String.format(Locale.ROOT, format, values)).append('\n');
+    private void pair(String name, Object one, Object other) {
+        line("  %-29s%16s%12s", name, one, other);
     }
 
-    private static double percent(double share) {
-        return 100 * share;
+    private static String remote(Group group) {
+        return format("%.1f%%", 100 * group.remoteShare());
     }
 
-    private static String interval(double lower, double upper) {
-        return String.format(Locale.ROOT, "%.1f–%.1f", percent(lower), percent(upper));
+    private void line(String pattern, Object... values) {
+        text.append(format(pattern, values)).append('\n');
+    }
+
+    private static String format(String pattern, @Nullable Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
     }
 }

@@ -2,7 +2,6 @@ package io.foreshard.stack.demo;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.foreshard.stack.report.Percentiles;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,35 +28,7 @@ record DemoResult(
         Whole wholeRun,
         List<Compared> compared,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tables tables,
-        @JsonProperty("timeline") List<Slice> timeline) {
-
-    /** With what another policy brought on the same workload. */
-    DemoResult beside(List<Compared> others) {
-        return new DemoResult(
-                workload,
-                seed,
-                durationSeconds,
-                eventHoursPerSecond,
-                foreshard,
-                firstRegion,
-                followLast,
-                optimum,
-                treated,
-                control,
-                migrations,
-                writes,
-                owners,
-                prefetch,
-                wholeRun,
-                others,
-                tables,
-                timeline);
-    }
-
-    /** The part of a run that another one is compared with. */
-    Compared summary(String policy) {
-        return new Compared(policy, treated, migrations, wholeRun);
-    }
+        List<Slice> timeline) {
 
     /**
      * Customers of the shop whose rows were in its own tables, over the whole run.
@@ -69,23 +40,7 @@ record DemoResult(
      * @param errors pages and purchases that failed
      * @param pauseP95Ms how long writes of a customer waited for a migration
      */
-    record Tables(long customersMoved, long purchases, long lost, long doubled, long errors, double pauseP95Ms) {
-
-        static Tables of(List<MoveObserved> moves, Writes writes, long errors) {
-            List<MoveObserved> committed =
-                    moves.stream().filter(MoveObserved::committed).toList();
-            double[] pauses = committed.stream()
-                    .mapToDouble(move -> move.pauseMicros() / 1000.0)
-                    .toArray();
-            return new Tables(
-                    committed.stream().map(MoveObserved::item).distinct().count(),
-                    writes.acknowledged(),
-                    writes.lost(),
-                    writes.doubled(),
-                    errors,
-                    Percentiles.nearestRank(pauses, 95));
-        }
-    }
+    record Tables(long customersMoved, long purchases, long lost, long doubled, long errors, double pauseP95Ms) {}
 
     /** Another policy's run of the same workload. */
     record Compared(String policy, Group treated, Migrations migrations, Whole wholeRun) {}
@@ -130,8 +85,21 @@ record DemoResult(
             double pauseP99Ms,
             Map<String, Long> outcomes) {}
 
-    /** Over the whole run: an acknowledged write must never be lost, whenever it was made. */
-    record Writes(long acknowledged, long unanswered, long lost, long doubled) {}
+    /**
+     * Over the whole run: an acknowledged write must never be lost, whenever it was made.
+     *
+     * @param doubled writes that are there more often than they were sent
+     */
+    record Writes(long acknowledged, long unanswered, long lost, long doubled) {
+
+        Writes plus(Writes other) {
+            return new Writes(
+                    acknowledged + other.acknowledged,
+                    unanswered + other.unanswered,
+                    lost + other.lost,
+                    doubled + other.doubled);
+        }
+    }
 
     /** Items that two stores would accept writes for, over all items at the end. */
     record Owners(long checked, @JsonProperty("double") long doubled) {}

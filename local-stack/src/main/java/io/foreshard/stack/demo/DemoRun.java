@@ -4,21 +4,22 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.Resources;
 import io.foreshard.stack.LocalStack;
-import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import io.foreshard.stack.demo.DemoResult.Owners;
-import io.foreshard.stack.demo.DemoResult.Prefetch;
-import io.foreshard.stack.demo.DemoResult.Tables;
 import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.whatif.Access;
 import java.io.PrintStream;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
@@ -37,53 +38,51 @@ final class DemoRun {
     private final DemoPlan plan;
     private final DemoOptions options;
     private final LocalStack stack;
-    private final PrintStream out;
-    private final TimeScale timeScale;
+    private final PrintStream out = System.out;
+    private final ForeshardConfiguration configuration;
     private final Failures failures = new Failures();
 
-    DemoRun(DemoPlan plan, DemoOptions options, LocalStack stack, PrintStream out) {
+    DemoRun(DemoPlan plan, DemoOptions options, LocalStack stack) {
         this.plan = plan;
         this.options = options;
         this.stack = stack;
-        this.out = out;
-        this.timeScale = stack.configuration().timeScale();
+        this.configuration = stack.configuration();
     }
 
-    DemoResult run() throws InterruptedException {
-        ForeshardConfiguration configuration = stack.configuration();
+    /** @param compared what other policies brought on the same workload */
+    DemoResult run(List<DemoResult.Compared> compared) throws InterruptedException {
+        TimeScale timeScale = configuration.timeScale();
         try (EvidenceCollector collector = new EvidenceCollector(configuration);
                 PrefetchSampler prefetches = new PrefetchSampler(configuration);
-                Replayer replayer = new Replayer(configuration.regions().get(0), clients(), timeScale)) {
-            Instant start = teach(configuration);
+                Resources open = new Resources()) {
+            Replayer replayer = open.add(new Replayer(clients(open), timeScale));
+            Instant start = teach();
             out.println("Loading " + plan.workload().items().size() + " items");
             replayer.load(plan.workload());
-            pause(Duration.between(Instant.now(), start));
+            TimeUnit.MILLISECONDS.sleep(Duration.between(Instant.now(), start).toMillis());
             List<Observation> observations = replay(replayer, collector, start);
-            long end = eventNow();
-            pause(SETTLE);
+            long end = timeScale.toEventTime(Instant.now()).toEpochMilli();
+            Thread.sleep(SETTLE.toMillis());
             out.println("Reading back every acknowledged write");
-            ItemLedger.Finding finding = replayer.verify();
-            Owners owners =
-                    new OwnerAudit(configuration).check(replayer.ledgers().keySet());
+            Writes writes = replayer.verify(configuration.regions().get(0));
+            Owners owners = OwnerAudit.check(configuration, replayer.written());
             long from = timeScale.toEventTime(start).toEpochMilli();
+            List<ServedAccess> served = collector.served(from, end);
             DemoEvidence evidence = new DemoEvidence(
-                    options.seed,
-                    from,
-                    end,
-                    collector.served(from, end),
-                    observations,
-                    collector.moves(),
-                    prefetches.samples());
-            return result(evidence, writes(replayer, finding), owners);
+                    options.seed, from, end, served, observations, collector.moves(), prefetches.samples());
+            return result(evidence, writes, owners, compared);
         }
     }
 
     /** Places the customers' data where each of them begins. */
-    private Client.Source clients() throws InterruptedException {
-        ForeshardConfiguration configuration = stack.configuration();
+    private Supplier<Client> clients(Resources open) throws InterruptedException {
         if (options.tables) {
             Shop shop = Shop.open(stack, StartingHomes.firstRegions(plan.workload()));
-            return ShopPages.Instances.start(shop, configuration.regions().get(0), failures);
+            HttpClient http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+            Region first = configuration.regions().get(0);
+            Client pages = new ShopPages(http, shop.start(), open.add(shop.dataSource(first)), failures);
+            return () -> pages;
         }
         StartingHomes.assign(configuration, plan.workload());
         Map<Region, Integer> sidecars =
@@ -92,7 +91,7 @@ final class DemoRun {
     }
 
     /** Gives Foreshard the history. @return when the replay may start */
-    private Instant teach(ForeshardConfiguration configuration) {
+    private Instant teach() {
         List<Access> past = plan.workload().past();
         if (past.isEmpty()) {
             return Instant.now().plus(LOADING);
@@ -105,61 +104,29 @@ final class DemoRun {
 
     private List<Observation> replay(Replayer replayer, EvidenceCollector collector, Instant start)
             throws InterruptedException {
-        try (ProgressBar bar = bar()) {
-            Thread watcher = DaemonThreads.start("progress", () -> watch(bar, replayer, collector));
-            List<Observation> observations = replayer.replay(plan.workload(), start);
-            watcher.interrupt();
-            bar.stepTo(plan.workload().accesses().size());
-            return observations;
+        List<Access> accesses = plan.workload().accesses();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("progress"));
+        try (ProgressBar bar = new ProgressBarBuilder()
+                .setTaskName("Replaying")
+                .setInitialMax(accesses.size())
+                .setStyle(ProgressBarStyle.ASCII)
+                .setUpdateIntervalMillis(BAR_MILLIS)
+                .build()) {
+            Runnable showMoves = () -> bar.setExtraMessage(" " + collector.committed() + " migrations");
+            var unused = timer.scheduleWithFixedDelay(showMoves, 0, BAR_MILLIS, TimeUnit.MILLISECONDS);
+            return replayer.replay(accesses, start, bar::step);
         } finally {
+            timer.shutdownNow();
             failures.inWords().ifPresent(causes -> out.println("Not answered: " + causes));
         }
     }
 
-    private ProgressBar bar() {
-        return new ProgressBarBuilder()
-                .setTaskName("Replaying")
-                .setInitialMax(plan.workload().accesses().size())
-                .setStyle(ProgressBarStyle.ASCII)
-                .setUpdateIntervalMillis(BAR_MILLIS)
-                .build();
-    }
-
-    private void watch(ProgressBar bar, Replayer replayer, EvidenceCollector collector) {
-        long before = replayer.sent();
-        try {
-            while (true) {
-                bar.stepTo(Math.max(
-                        0,
-                        replayer.sent()
-                                - Math.min(before, plan.workload().items().size())));
-                bar.setExtraMessage(" " + collector.committed() + " migrations");
-                TimeUnit.MILLISECONDS.sleep(BAR_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private Writes writes(Replayer replayer, ItemLedger.Finding finding) {
-        long acknowledged = replayer.ledgers().values().stream()
-                .mapToLong(ItemLedger::acknowledgedWrites)
-                .sum();
-        long unanswered = replayer.ledgers().values().stream()
-                .mapToLong(ItemLedger::unansweredWrites)
-                .sum();
-        return new Writes(acknowledged, unanswered, finding.lost(), finding.doubled());
-    }
-
-    private DemoResult result(DemoEvidence evidence, Writes writes, Owners owners) {
-        DemoAnalysis analysis = new DemoAnalysis(evidence, stack.configuration().controlGroup());
-        PrefetchSample late = evidence.latePrefetches();
+    private DemoResult result(DemoEvidence evidence, Writes writes, Owners owners, List<DemoResult.Compared> compared) {
+        DemoAnalysis analysis = new DemoAnalysis(evidence, configuration.controlGroup());
         Placements placements = new Placements(
                 evidence,
-                options.tables
-                        ? Placements.Rules.withoutCaches(stack.configuration())
-                        : Placements.Rules.of(stack.configuration()),
-                customer -> !stack.configuration().controlGroup().contains(customer));
+                Placements.Rules.of(configuration, !options.tables),
+                customer -> !configuration.controlGroup().contains(customer));
         return new DemoResult(
                 plan.workload().description(),
                 options.seed,
@@ -174,22 +141,10 @@ final class DemoRun {
                 analysis.migrations(),
                 writes,
                 owners,
-                new Prefetch(
-                        Math.round(late.fetched()),
-                        Math.round(late.hits()),
-                        Math.round(late.beforeFirstAccess()),
-                        Math.round(late.wasted())),
+                evidence.latePrefetches(),
                 analysis.whole(),
-                List.of(),
-                options.tables ? Tables.of(evidence.moves(), writes, failures.sum()) : null,
+                compared,
+                options.tables ? analysis.tables(writes, failures.sum()) : null,
                 analysis.timeline());
-    }
-
-    private long eventNow() {
-        return timeScale.toEventTime(Instant.now()).toEpochMilli();
-    }
-
-    private static void pause(Duration duration) throws InterruptedException {
-        boolean unused = new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

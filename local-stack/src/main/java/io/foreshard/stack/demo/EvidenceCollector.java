@@ -7,7 +7,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
-import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
 import io.foreshard.schemas.codec.Topic;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -40,7 +40,6 @@ final class EvidenceCollector implements AutoCloseable {
                 event.getTimestamp(),
                 new ItemId(event.getCustomerId(), event.getItemId()),
                 event.getRegion(),
-                event.getOperation() == Operation.WRITE,
                 event.getBytes(),
                 event.getServedBy() == ServedBy.REMOTE_HOME));
     }
@@ -56,19 +55,9 @@ final class EvidenceCollector implements AutoCloseable {
     }
 
     private MoveObserved first(MigrationEvent event) {
-        return new MoveObserved(
-                event.getMigrationId(),
-                new ItemId(event.getCustomerId(), event.getItemId()),
-                regionOf(event.getTargetPartition()),
-                "",
-                "",
-                0,
-                event.getEventTime(),
-                0);
-    }
-
-    private String regionOf(String partition) {
-        return topology.regionOf(new PartitionId(partition)).map(Region::name).orElse("unknown");
+        ItemId item = new ItemId(event.getCustomerId(), event.getItemId());
+        Optional<Region> target = topology.regionOf(new PartitionId(event.getTargetPartition()));
+        return new MoveObserved(item, target.map(Region::name).orElse("unknown"), "", "", 0, event.getEventTime(), 0);
     }
 
     /** Migrations committed so far. */

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -15,8 +14,10 @@ final class Failures {
 
     private final Map<String, LongAdder> byCode = new ConcurrentSkipListMap<>();
 
+    /** The first word of a Redis error is its code. */
     void count(JedisException failure) {
-        count(codeOf(failure));
+        String message = failure.getMessage();
+        count(failure instanceof JedisConnectionException || message == null ? CONNECTION : message.split(" ", 2)[0]);
     }
 
     void count(String code) {
@@ -27,18 +28,10 @@ final class Failures {
         return byCode.values().stream().mapToLong(LongAdder::sum).sum();
     }
 
-    /** The first word of a Redis error is its code. */
-    private static String codeOf(JedisException failure) {
-        String message = failure.getMessage();
-        return failure instanceof JedisConnectionException || message == null ? CONNECTION : message.split(" ", 2)[0];
-    }
-
     /** Empty if everything was answered. */
     Optional<String> inWords() {
-        return byCode.isEmpty()
-                ? Optional.empty()
-                : Optional.of(byCode.entrySet().stream()
-                        .map(entry -> entry.getValue() + " " + entry.getKey())
-                        .collect(Collectors.joining(", ")));
+        return byCode.entrySet().stream()
+                .map(entry -> entry.getValue() + " " + entry.getKey())
+                .reduce((some, more) -> some + ", " + more);
     }
 }

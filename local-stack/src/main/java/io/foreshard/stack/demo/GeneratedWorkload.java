@@ -36,9 +36,12 @@ public final class GeneratedWorkload {
     private final List<Region> regions;
     private final double sessionsPerDay;
     private final SplittableRandom random;
+    private final long startMillis;
+    private final List<Access> past = new ArrayList<>();
     private final List<Access> accesses = new ArrayList<>();
 
-    private GeneratedWorkload(List<Region> regions, double sessionsPerDay, long seed) {
+    private GeneratedWorkload(List<Region> regions, double sessionsPerDay, long startMillis, long seed) {
+        this.startMillis = startMillis;
         this.regions = regions;
         this.sessionsPerDay = sessionsPerDay;
         this.random = new SplittableRandom(seed);
@@ -58,32 +61,21 @@ public final class GeneratedWorkload {
         }
         double accessesPerSession = (1 + ITEMS.size()) / 2.0;
         GeneratedWorkload generator =
-                new GeneratedWorkload(regions, accessesPerDay / customers / accessesPerSession, seed);
+                new GeneratedWorkload(regions, accessesPerDay / customers / accessesPerSession, pastDays * DAY, seed);
         for (int customer = 0; customer < customers; customer++) {
             generator.customer(customer, pastDays + days);
         }
-        long start = pastDays * DAY;
-        List<Access> accesses = generator.accesses.stream()
-                .map(access ->
-                        new Access(access.timestampMillis() - start, access.item(), access.region(), access.isWrite()))
-                .toList();
         String description = customers + " generated customers with " + ITEMS.size() + " items each over " + days
                 + " days in " + regions.size() + " regions: shifts, commuters, travellers, residents, bursts (seed "
                 + seed
                 + ")";
-        return new Workload(description, Duration.ofDays(days), part(accesses, false), part(accesses, true));
-    }
-
-    private static List<Access> part(List<Access> accesses, boolean replayed) {
-        return accesses.stream()
-                .filter(access -> access.timestampMillis() >= 0 == replayed)
-                .toList();
+        return new Workload(description, Duration.ofDays(days), generator.past, generator.accesses);
     }
 
     private void customer(int number, int days) {
         Habit habit = Habit.values()[number % Habit.values().length];
         String customerId = habit.name().toLowerCase(Locale.ROOT) + "-" + number;
-        Region home = pick();
+        Region home = regions.get(random.nextInt(regions.size()));
         Region other = pickOtherThan(home);
         switch (habit) {
             case SHIFT -> shift(customerId, days);
@@ -142,7 +134,7 @@ public final class GeneratedWorkload {
         for (int bursts = 1 + (days - 1) / BURST_DAYS + random.nextInt(2); bursts > 0; bursts--) {
             long start = between(0, days * DAY - HOUR);
             for (int session = 0; session < BURST_SESSIONS; session++) {
-                read(customerId, ITEMS.get(0), other, start + between(0, HOUR));
+                add(customerId, ITEMS.get(0), other, start + between(0, HOUR), false);
             }
         }
     }
@@ -173,16 +165,9 @@ public final class GeneratedWorkload {
         }
     }
 
-    private void read(String customerId, String itemId, Region region, long at) {
-        add(customerId, itemId, region, at, false);
-    }
-
     private void add(String customerId, String itemId, Region region, long at, boolean write) {
-        accesses.add(new Access(at, new ItemId(customerId, itemId), region, write));
-    }
-
-    private Region pick() {
-        return regions.get(random.nextInt(regions.size()));
+        List<Access> part = at < startMillis ? past : accesses;
+        part.add(new Access(at - startMillis, new ItemId(customerId, itemId), region, write));
     }
 
     private Region pickOtherThan(Region region) {

@@ -1,5 +1,6 @@
 package io.foreshard.stack.demo;
 
+import io.foreshard.stack.demo.DemoResult.Writes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -8,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * What the client of one item was promised. A write that failed without an answer may or may not have happened, at any later
@@ -16,11 +19,12 @@ import java.util.Set;
 final class ItemLedger {
 
     static final String SEPARATOR = ";";
+    private static final int BALLAST_BYTES = 200;
 
     private final WriteKind kind;
     private final Set<String> unanswered = new LinkedHashSet<>();
     private final List<String> acknowledged = new ArrayList<>();
-    private int nextToken;
+    private int writes;
 
     ItemLedger(WriteKind kind) {
         this.kind = kind;
@@ -30,9 +34,20 @@ final class ItemLedger {
         return kind;
     }
 
-    /** A token for the next write, unique for the item. */
-    String nextToken() {
-        return kind.name().charAt(0) + Integer.toString(nextToken++);
+    /** What the next write writes, unique for the item. */
+    String nextValue() {
+        String token = kind.name().charAt(0) + Integer.toString(writes++);
+        return switch (kind) {
+            case SET -> token + ' ' + ballast();
+            case INCR, APPEND -> token;
+            case ORDER -> UUID.randomUUID().toString();
+        };
+    }
+
+    /** Profiles have some weight, so that copies cost something. */
+    private static String ballast() {
+        return Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), 36)
+                .repeat(BALLAST_BYTES / 12);
     }
 
     void acknowledge(String token) {
@@ -43,20 +58,12 @@ final class ItemLedger {
         unanswered.add(token);
     }
 
-    int unansweredWrites() {
-        return unanswered.size();
-    }
-
-    int acknowledgedWrites() {
-        return acknowledged.size();
-    }
-
     /**
      * Holds what is read at the end against what was promised.
      *
      * @param stored the value read back, empty if there is none
      */
-    Finding check(Optional<String> stored) {
+    Writes check(Optional<String> stored) {
         return switch (kind) {
             case SET -> checkLast(stored);
             case INCR -> checkCount(stored);
@@ -66,28 +73,28 @@ final class ItemLedger {
     }
 
     /** @param stored how many orders were paid for, and the orders */
-    private Finding checkOrders(String stored) {
+    private Writes checkOrders(String stored) {
         String[] parts = stored.split(SEPARATOR, 2);
         String orders = parts.length > 1 ? parts[1] : "";
         long count = orders.isEmpty() ? 0 : orders.split(SEPARATOR).length;
         long unpaid = count - number(parts[0]);
-        return checkTokens(orders).plus(new Finding(Math.max(0, unpaid), Math.max(0, -unpaid)));
+        return checkTokens(orders).plus(new Writes(0, 0, Math.max(0, unpaid), Math.max(0, -unpaid)));
     }
 
-    private Finding checkLast(Optional<String> stored) {
+    private Writes checkLast(Optional<String> stored) {
         if (acknowledged.isEmpty()) {
-            return Finding.NOTHING;
+            return found(0, 0);
         }
         String last = acknowledged.get(acknowledged.size() - 1);
         boolean kept = stored.isPresent() && (stored.get().equals(last) || unanswered.contains(stored.get()));
-        return new Finding(kept ? 0 : 1, 0);
+        return found(kept ? 0 : 1, 0);
     }
 
-    private Finding checkCount(Optional<String> stored) {
+    private Writes checkCount(Optional<String> stored) {
         long value = stored.map(ItemLedger::number).orElse(0L);
         long lost = Math.max(0, acknowledged.size() - value);
         long doubled = Math.max(0, value - acknowledged.size() - unanswered.size());
-        return new Finding(lost, doubled);
+        return found(lost, doubled);
     }
 
     private static long number(String stored) {
@@ -98,24 +105,16 @@ final class ItemLedger {
         }
     }
 
-    private Finding checkTokens(String stored) {
+    private Writes checkTokens(String stored) {
         Map<String, Integer> times = new HashMap<>();
         Arrays.stream(stored.split(SEPARATOR)).forEach(token -> times.merge(token, 1, Integer::sum));
         long lost =
                 acknowledged.stream().filter(token -> !times.containsKey(token)).count();
         long doubled = times.values().stream().mapToLong(count -> count - 1).sum();
-        return new Finding(lost, doubled);
+        return found(lost, doubled);
     }
 
-    /**
-     * @param lost acknowledged writes that are not there
-     * @param doubled writes that are there more often than they were sent
-     */
-    record Finding(long lost, long doubled) {
-        static final Finding NOTHING = new Finding(0, 0);
-
-        Finding plus(Finding other) {
-            return new Finding(lost + other.lost, doubled + other.doubled);
-        }
+    private Writes found(long lost, long doubled) {
+        return new Writes(acknowledged.size(), unanswered.size(), lost, doubled);
     }
 }

@@ -6,7 +6,6 @@ import java.util.Set;
 /**
  * One migration, by its events.
  *
- * @param migrationId name of the request
  * @param targetRegion where it went, or would have gone
  * @param state latest state seen
  * @param cause of the latest transition
@@ -15,7 +14,6 @@ import java.util.Set;
  * @param pauseMicros how long writes were frozen
  */
 record MoveObserved(
-        String migrationId,
         ItemId item,
         String targetRegion,
         String state,
@@ -35,7 +33,6 @@ record MoveObserved(
         boolean over = FINAL.contains(state);
         boolean commits = newState.equals("COMMITTED") && !committed();
         return new MoveObserved(
-                migrationId,
                 item,
                 targetRegion,
                 over ? state : newState,

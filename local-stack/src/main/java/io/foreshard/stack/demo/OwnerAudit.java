@@ -21,14 +21,10 @@ import java.util.Map;
  */
 final class OwnerAudit {
 
-    private final ForeshardConfiguration configuration;
-
-    OwnerAudit(ForeshardConfiguration configuration) {
-        this.configuration = configuration;
-    }
+    private OwnerAudit() {}
 
     /** How many of these items two stores claim. A prepared store counts: it accepts every client that knows its epoch. */
-    Owners check(Collection<ItemId> items) {
+    static Owners check(ForeshardConfiguration configuration, Collection<ItemId> items) {
         try (DirectStores direct = DirectStores.open(configuration)) {
             Map<PartitionId, PartitionStore> stores = direct.byPartition();
             Map<ItemId, Map<PartitionId, OwnerRecord>> claims = claims(stores, items);
@@ -51,7 +47,7 @@ final class OwnerAudit {
                 .anyMatch(earlier -> earlier.getValue().equals(again.get(earlier.getKey())));
     }
 
-    private Map<ItemId, Map<PartitionId, OwnerRecord>> claims(
+    private static Map<ItemId, Map<PartitionId, OwnerRecord>> claims(
             Map<PartitionId, PartitionStore> stores, Collection<ItemId> items) {
         Map<ItemId, Map<PartitionId, OwnerRecord>> claims = new HashMap<>();
         stores.forEach((partition, store) -> {

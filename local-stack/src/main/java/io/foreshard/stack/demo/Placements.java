@@ -10,12 +10,12 @@ import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.stack.whatif.Access;
 import io.foreshard.stack.whatif.CheapestWay;
-import io.foreshard.stack.whatif.ItemPlaces;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -42,6 +42,9 @@ final class Placements {
     /** Those whose clients waited for a round trip or longer. */
     private final Set<Access> slow = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    /** Those that a copy in their region answers. */
+    private final Set<Access> cached = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private final Map<ItemId, Double> sizes;
 
     /**
@@ -52,19 +55,11 @@ final class Placements {
      */
     record Rules(Topology topology, CostConfiguration costs, long heldMillis, double moveCost) {
 
-        static Rules of(ForeshardConfiguration configuration) {
-            Duration kept = configuration
-                    .timeScale()
-                    .toEventDuration(configuration.sidecar().cacheTimeToLive());
-            return of(configuration, Math.round(kept.toMillis() * (1 - ReadPath.TIME_TO_LIVE_JITTER / 2)));
-        }
-
-        /** Of applications that read their own tables. */
-        static Rules withoutCaches(ForeshardConfiguration configuration) {
-            return of(configuration, 0);
-        }
-
-        private static Rules of(ForeshardConfiguration configuration, long heldMillis) {
+        /** @param cached false for applications that read their own tables */
+        static Rules of(ForeshardConfiguration configuration, boolean cached) {
+            Duration timeToLive = cached ? configuration.sidecar().cacheTimeToLive() : Duration.ZERO;
+            Duration kept = configuration.timeScale().toEventDuration(timeToLive);
+            long heldMillis = Math.round(kept.toMillis() * (1 - ReadPath.TIME_TO_LIVE_JITTER / 2));
             return new Rules(
                     configuration.toTopology(),
                     configuration.costs(),
@@ -80,32 +75,48 @@ final class Placements {
         this.topology = rules.topology();
         this.customers = customers;
         this.accesses = evidence.observations().stream()
-                .filter(seen -> customers.test(seen.item().customerId()))
-                .sorted(Comparator.comparingLong(Observation::eventMillis))
-                .map(this::access)
+                .map(Observation::access)
+                .filter(access -> customers.test(access.item().customerId()))
+                .sorted(Comparator.comparingLong(Access::timestampMillis))
                 .toList();
+        evidence.observations().stream().filter(this::isSlow).forEach(seen -> slow.add(seen.access()));
         this.sizes = evidence.served().stream()
                 .filter(access -> access.bytes() > 0)
                 .collect(Collectors.groupingBy(ServedAccess::item, Collectors.averagingDouble(ServedAccess::bytes)));
+        findCached();
     }
 
-    private Access access(Observation seen) {
-        Access access = new Access(seen.eventMillis(), seen.item(), seen.region(), seen.write());
+    private boolean isSlow(Observation seen) {
+        Region here = seen.access().region();
         double shortestRoundTrip = topology.regions().stream()
-                .filter(other -> !other.equals(seen.region()))
-                .mapToDouble(other -> topology.roundTripMillis(seen.region(), other))
+                .filter(other -> !other.equals(here))
+                .mapToDouble(other -> topology.roundTripMillis(here, other))
                 .min()
                 .orElse(0);
-        if (seen.latencyNanos() >= shortestRoundTrip * NANOS_PER_MILLI) {
-            slow.add(access);
+        return seen.latencyNanos() >= shortestRoundTrip * NANOS_PER_MILLI;
+    }
+
+    /**
+     * By the rules of the sidecar: any read leaves a copy in its region, which is held for a while or until the item is written. So it does not
+     * depend on where the item's home is.
+     */
+    private void findCached() {
+        Map<ItemId, Map<Region, Long>> heldUntil = new HashMap<>();
+        for (Access access : accesses) {
+            Map<Region, Long> copies = heldUntil.computeIfAbsent(access.item(), unseen -> new HashMap<>());
+            if (access.isWrite()) {
+                copies.clear();
+            } else if (access.timestampMillis() < copies.getOrDefault(access.region(), Long.MIN_VALUE)) {
+                cached.add(access);
+            } else {
+                copies.put(access.region(), access.timestampMillis() + rules.heldMillis());
+            }
         }
-        return access;
     }
 
     /** The run itself: a client that waited for a round trip has paid it, wherever its answer came from in the end. */
     Placement measured() {
         Traffic traffic = traffic((access, home) -> slow.contains(access));
-        ItemPlaces places = new ItemPlaces(traffic);
         Deque<MoveObserved> moves = evidence.moves().stream()
                 .filter(move -> move.committed() && customers.test(move.item().customerId()))
                 .sorted(Comparator.comparingLong(MoveObserved::committedEventMillis))
@@ -113,16 +124,12 @@ final class Placements {
         for (Access access : accesses) {
             while (!moves.isEmpty() && moves.element().committedEventMillis() <= access.timestampMillis()) {
                 MoveObserved move = moves.remove();
-                places.move(move.committedEventMillis(), move.item(), new Region(move.targetRegion()));
+                traffic.move(move.committedEventMillis(), move.item(), new Region(move.targetRegion()));
             }
-            var unused = places.serve(access);
+            var unused = traffic.serve(access);
         }
-        double prefetched = evidence.latePrefetches().fetched();
-        double bytes = prefetched
-                * sizes.values().stream()
-                        .mapToDouble(Double::doubleValue)
-                        .average()
-                        .orElse(0);
+        long prefetched = evidence.latePrefetches().fetched();
+        double bytes = prefetched * sizes.values().stream().collect(Collectors.averagingDouble(size -> size));
         return traffic.sum(prefetched, bytes, meanUsd(bytes));
     }
 
@@ -138,15 +145,14 @@ final class Placements {
 
     /** Every item stays in the region of its first access. */
     Placement firstRegion() {
-        Traffic traffic = traffic(cached());
-        accesses.forEach(new ItemPlaces(traffic)::serve);
+        Traffic traffic = traffic(this::waits);
+        accesses.forEach(traffic::serve);
         return traffic.sum(0, 0, 0);
     }
 
     /** Every item follows its last access; a move takes as long as the median one of the run. */
     Placement followLast() {
-        Traffic traffic = traffic(cached());
-        ItemPlaces places = new ItemPlaces(traffic);
+        Traffic traffic = traffic(this::waits);
         long moveMillis = moveMillis();
         Deque<Access> moves = new ArrayDeque<>();
         Set<ItemId> moving = new HashSet<>();
@@ -154,9 +160,9 @@ final class Placements {
             while (!moves.isEmpty() && moves.element().timestampMillis() + moveMillis <= access.timestampMillis()) {
                 Access cause = moves.remove();
                 moving.remove(cause.item());
-                places.move(cause.timestampMillis() + moveMillis, cause.item(), cause.region());
+                traffic.move(cause.timestampMillis() + moveMillis, cause.item(), cause.region());
             }
-            Region home = places.serve(access);
+            Region home = traffic.serve(access);
             if (!home.equals(access.region()) && moving.add(access.item())) {
                 moves.add(access);
             }
@@ -165,8 +171,7 @@ final class Placements {
     }
 
     private long moveMillis() {
-        long[] took = evidence.moves().stream()
-                .filter(MoveObserved::committed)
+        long[] took = evidence.committed().stream()
                 .mapToLong(move -> move.committedEventMillis() - move.requestedEventMillis())
                 .sorted()
                 .toArray();
@@ -176,19 +181,17 @@ final class Placements {
     /** The least waiting for accesses and moves that is possible if the future is known. */
     Placement optimum() {
         RegionPrices prices = new RegionPrices(topology, rules.moveCost());
-        Traffic traffic = traffic(cached());
-        ItemPlaces places = new ItemPlaces(traffic);
+        Traffic traffic = traffic(this::waits);
         accesses.stream().collect(Collectors.groupingBy(Access::item)).values().forEach(item -> {
             List<Access> unanswered =
-                    item.stream().filter(Predicate.not(copies()::answer)).toList();
+                    item.stream().filter(Predicate.not(cached::contains)).toList();
             Iterator<Region> way =
                     CheapestWay.of(unanswered, topology.regions(), prices).iterator();
-            RegionalCopies copies = copies();
             for (Access access : item) {
-                if (!copies.answer(access)) {
-                    places.move(access.timestampMillis(), access.item(), way.next());
+                if (!cached.contains(access)) {
+                    traffic.move(access.timestampMillis(), access.item(), way.next());
                 }
-                var unused = places.serve(access);
+                var unused = traffic.serve(access);
             }
         });
         return traffic.sum(0, 0, 0);
@@ -199,12 +202,7 @@ final class Placements {
     }
 
     /** Waits for the home in another region unless a copy answers. */
-    private BiPredicate<Access, Region> cached() {
-        RegionalCopies copies = copies();
-        return (access, home) -> !copies.answer(access) && !home.equals(access.region());
-    }
-
-    private RegionalCopies copies() {
-        return new RegionalCopies(rules.heldMillis());
+    private boolean waits(Access access, Region home) {
+        return !cached.contains(access) && !home.equals(access.region());
     }
 }

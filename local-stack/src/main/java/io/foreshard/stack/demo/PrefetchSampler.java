@@ -2,12 +2,10 @@ package io.foreshard.stack.demo;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.SidecarConfiguration;
-import io.foreshard.core.TimeScale;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.PrometheusText;
 import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** Reads the prefetch counters of all sidecars from their metrics pages, every second until closed. Thread-safe. */
 final class PrefetchSampler implements AutoCloseable {
 
-    private final List<Integer> ports;
-    private final TimeScale timeScale;
+    private final ForeshardConfiguration configuration;
     private final List<PrefetchSample> samples = new ArrayList<>();
     /** The latest page of each port. */
     private final Map<Integer, String> pages = new HashMap<>();
@@ -30,10 +27,7 @@ final class PrefetchSampler implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("prefetch-sampler"));
 
     PrefetchSampler(ForeshardConfiguration configuration) {
-        this.timeScale = configuration.timeScale();
-        this.ports = configuration.sidecars().values().stream()
-                .map(SidecarConfiguration::metricsPort)
-                .toList();
+        this.configuration = configuration;
         var unused = timer.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
     }
 
@@ -43,15 +37,15 @@ final class PrefetchSampler implements AutoCloseable {
     }
 
     private synchronized void sample() {
-        for (int port : ports) {
+        for (SidecarConfiguration sidecar : configuration.sidecars().values()) {
+            int port = sidecar.metricsPort();
             try {
                 pages.put(port, PrometheusText.read(port));
             } catch (IOException unavailable) {
                 pages.putIfAbsent(port, "");
             }
         }
-        long now = timeScale.toEventTime(Instant.now()).toEpochMilli();
-        samples.add(sample(now, pages.values()));
+        samples.add(sample(configuration.timeScale().toEventMillis(System.currentTimeMillis()), pages.values()));
     }
 
     /** The sums over several pages. */
@@ -59,10 +53,10 @@ final class PrefetchSampler implements AutoCloseable {
         String text = String.join("\n", pages);
         return new PrefetchSample(
                 eventMillis,
-                PrometheusText.sum(text, "foreshard_prefetch_fetched_items_total", ""),
-                PrometheusText.sum(text, "foreshard_prefetch_hits_total", ""),
-                PrometheusText.sum(text, "foreshard_prefetch_first_access_hits_total", ""),
-                PrometheusText.sum(text, "foreshard_prefetch_wasted_items_total", ""));
+                Math.round(PrometheusText.sum(text, "foreshard_prefetch_fetched_items_total", "")),
+                Math.round(PrometheusText.sum(text, "foreshard_prefetch_hits_total", "")),
+                Math.round(PrometheusText.sum(text, "foreshard_prefetch_first_access_hits_total", "")),
+                Math.round(PrometheusText.sum(text, "foreshard_prefetch_wasted_items_total", "")));
     }
 
     @Override

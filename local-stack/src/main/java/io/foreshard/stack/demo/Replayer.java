@@ -5,24 +5,26 @@ import io.foreshard.core.Region;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.TimeScale;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.whatif.Access;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Sends a workload at its own times. The accesses of one customer are sent one after the other by one worker, so the ledger knows what each item must
@@ -31,92 +33,51 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Replayer implements AutoCloseable {
 
     private static final int WORKERS = 64;
-    private static final int BALLAST_BYTES = 200;
 
-    private final Region first;
-    private final Client.Source clients;
+    private final Supplier<Client> clients;
     private final TimeScale timeScale;
     private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, DaemonThreads.named("replay"));
     private final Map<ItemId, ItemLedger> ledgers = new ConcurrentHashMap<>();
-    private final AtomicLong sent = new AtomicLong();
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /**
-     * @param first region, from where all is read back
-     * @param clients one for each worker; closed with this
-     */
-    Replayer(Region first, Client.Source clients, TimeScale timeScale) {
-        this.first = first;
+    /** What a worker does with one element of its share. */
+    private interface Step<T, R> {
+        R take(Client client, T element) throws InterruptedException;
+    }
+
+    /** @param clients opens one for each worker */
+    Replayer(Supplier<Client> clients, TimeScale timeScale) {
         this.clients = clients;
         this.timeScale = timeScale;
     }
 
-    Map<ItemId, ItemLedger> ledgers() {
-        return ledgers;
-    }
-
-    long sent() {
-        return sent.get();
+    Set<ItemId> written() {
+        return ledgers.keySet();
     }
 
     /** Writes every item once, from the region of its first access. */
     void load(Workload workload) throws InterruptedException {
         Map<ItemId, Access> first = new HashMap<>();
         workload.accesses().forEach(access -> first.putIfAbsent(access.item(), access));
-        List<Access> writes = first.values().stream()
-                .map(access -> new Access(0, access.item(), access.region(), true))
-                .toList();
-        run(writes, Instant.EPOCH);
+        byCustomer("a worker of the replay", first.values(), Access::item, this::write);
     }
 
     /**
-     * Replays everything.
-     *
      * @param start clock time of offset 0
+     * @param sent runs after each access
      * @return what the client saw, in no particular order
      */
-    List<Observation> replay(Workload workload, Instant start) throws InterruptedException {
-        return run(workload.accesses(), start);
-    }
-
-    private List<Observation> run(List<Access> accesses, Instant start) throws InterruptedException {
-        List<List<Access>> shares = new ArrayList<>();
-        for (int worker = 0; worker < WORKERS; worker++) {
-            shares.add(new ArrayList<>());
-        }
-        accesses.forEach(access -> shares.get(StableHash.bucket(access.item().customerId(), WORKERS))
-                .add(access));
-        List<Future<List<Observation>>> results = new ArrayList<>();
-        shares.forEach(share -> results.add(workers.submit(() -> work(share, start))));
-        List<Observation> observations = new ArrayList<>();
-        for (Future<List<Observation>> result : results) {
-            observations.addAll(resultOf(result));
-        }
-        return observations;
-    }
-
-    private static List<Observation> resultOf(Future<List<Observation>> result) throws InterruptedException {
-        try {
-            return result.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a worker of the replay failed: " + e.getCause(), e);
-        }
-    }
-
-    private List<Observation> work(List<Access> share, Instant start) throws InterruptedException {
-        List<Observation> observations = new ArrayList<>(share.size());
-        try (Client client = clients.open()) {
-            for (Access access : share) {
-                Instant due = start.plus(timeScale.toClockDuration(Duration.ofMillis(access.timestampMillis())));
-                long waitNanos = Duration.between(Instant.now(), due).toNanos();
-                if (waitNanos > 0 && stopped.await(waitNanos, TimeUnit.NANOSECONDS)) {
-                    break;
-                }
-                observations.add(send(client, access, Math.max(0, -waitNanos)));
-                sent.incrementAndGet();
+    List<Observation> replay(List<Access> accesses, Instant start, Runnable sent) throws InterruptedException {
+        return byCustomer("a worker of the replay", accesses, Access::item, (client, access) -> {
+            Instant due = start.plus(timeScale.toClockDuration(Duration.ofMillis(access.timestampMillis())));
+            long waitNanos = Duration.between(Instant.now(), due).toNanos();
+            if (waitNanos > 0 && stopped.await(waitNanos, TimeUnit.NANOSECONDS)) {
+                throw new InterruptedException("the replay was closed");
             }
-        }
-        return observations;
+            Observation seen = send(client, access, Math.max(0, -waitNanos));
+            sent.run();
+            return seen;
+        });
     }
 
     private Observation send(Client client, Access access, long lagNanos) {
@@ -124,72 +85,64 @@ final class Replayer implements AutoCloseable {
         long started = System.nanoTime();
         boolean answered = access.isWrite() ? write(client, access) : client.read(access.region(), access.item());
         long latency = System.nanoTime() - started;
-        return new Observation(
-                eventMillis, access.item(), access.region(), access.isWrite(), latency, lagNanos, answered);
+        return new Observation(access.at(eventMillis), latency, lagNanos, answered);
     }
 
     private boolean write(Client client, Access access) {
-        ItemLedger ledger = ledgers.computeIfAbsent(access.item(), item -> new ItemLedger(WriteKind.of(item)));
-        String token = ledger.nextToken();
-        Optional<String> value = valueOf(ledger.kind(), token);
-        boolean acknowledged = client.write(access.region(), access.item(), ledger.kind(), value.orElse(""));
+        ItemLedger ledger = ledger(access.item());
+        String value = ledger.nextValue();
+        boolean acknowledged = client.write(access.region(), access.item(), ledger.kind(), value);
         if (acknowledged) {
-            ledger.acknowledge(value.orElse(token));
+            ledger.acknowledge(value);
         } else {
-            ledger.leaveOpen(value.orElse(token));
+            ledger.leaveOpen(value);
         }
         return acknowledged;
     }
 
-    private static Optional<String> valueOf(WriteKind kind, String token) {
-        return switch (kind) {
-            case SET -> Optional.of(token + ' ' + ballast());
-            case INCR -> Optional.empty();
-            case APPEND -> Optional.of(token);
-            case ORDER -> Optional.of(UUID.randomUUID().toString());
-        };
-    }
-
-    /** Profiles have some weight, so that copies cost something. */
-    private static String ballast() {
-        return Long.toString(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), 36)
-                .repeat(BALLAST_BYTES / 12);
+    private ItemLedger ledger(ItemId item) {
+        return ledgers.computeIfAbsent(item, unwritten -> new ItemLedger(WriteKind.of(item)));
     }
 
     /** Reads every written item back, strictly, and holds it against the ledger. */
-    ItemLedger.Finding verify() throws InterruptedException {
-        List<Map.Entry<ItemId, ItemLedger>> entries = List.copyOf(ledgers.entrySet());
-        List<Future<ItemLedger.Finding>> results = new ArrayList<>();
-        for (int worker = 0; worker < WORKERS; worker++) {
-            int offset = worker;
-            results.add(workers.submit(() -> verify(entries, offset)));
-        }
-        ItemLedger.Finding sum = ItemLedger.Finding.NOTHING;
-        for (Future<ItemLedger.Finding> result : results) {
-            try {
-                sum = sum.plus(result.get());
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("reading back failed: " + e.getCause(), e);
-            }
-        }
-        return sum;
+    Writes verify(Region from) throws InterruptedException {
+        Step<ItemId, Writes> check = (client, item) -> ledger(item).check(client.readBack(from, item));
+        return byCustomer("reading back", written(), item -> item, check).stream()
+                .reduce(new Writes(0, 0, 0, 0), Writes::plus);
     }
 
-    private ItemLedger.Finding verify(List<Map.Entry<ItemId, ItemLedger>> entries, int offset) {
-        ItemLedger.Finding sum = ItemLedger.Finding.NOTHING;
-        try (Client client = clients.open()) {
-            for (int index = offset; index < entries.size(); index += WORKERS) {
-                Map.Entry<ItemId, ItemLedger> entry = entries.get(index);
-                sum = sum.plus(entry.getValue().check(client.readBack(first, entry.getKey())));
+    /** Shares the elements among the workers, and waits for all results. */
+    private <T, R> List<R> byCustomer(String what, Collection<T> elements, Function<T, ItemId> item, Step<T, R> step)
+            throws InterruptedException {
+        Map<Integer, List<T>> shares = elements.stream()
+                .collect(Collectors.groupingBy(
+                        one -> StableHash.bucket(item.apply(one).customerId(), WORKERS)));
+        List<Future<List<R>>> running = new ArrayList<>();
+        shares.values().forEach(share -> running.add(workers.submit(() -> work(share, step))));
+        List<R> results = new ArrayList<>();
+        try {
+            for (Future<List<R>> share : running) {
+                results.addAll(share.get());
+            }
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(what + " failed: " + e.getCause(), e);
+        }
+        return results;
+    }
+
+    private <T, R> List<R> work(List<T> share, Step<T, R> step) throws InterruptedException {
+        List<R> results = new ArrayList<>(share.size());
+        try (Client client = clients.get()) {
+            for (T element : share) {
+                results.add(step.take(client, element));
             }
         }
-        return sum;
+        return results;
     }
 
     @Override
     public void close() {
         stopped.countDown();
         workers.shutdown();
-        clients.close();
     }
 }

@@ -8,4 +8,4 @@ import io.foreshard.core.ItemId;
  * @param bytes of the value, 0 if unknown
  * @param remote whether a cross-region round trip was paid
  */
-record ServedAccess(long eventMillis, ItemId item, String region, boolean write, long bytes, boolean remote) {}
+record ServedAccess(long eventMillis, ItemId item, String region, long bytes, boolean remote) {}

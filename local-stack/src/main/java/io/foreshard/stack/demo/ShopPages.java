@@ -3,7 +3,6 @@ package io.foreshard.stack.demo;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
-import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.shop.ShopCustomer;
 import java.io.IOException;
 import java.net.URI;
@@ -11,7 +10,6 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,46 +17,20 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A browser at the shop's pages: each access is a page, each write a purchase. */
-final class ShopPages implements Client {
+/**
+ * A browser at the shop's pages: each access is a page, each write a purchase. Thread-safe.
+ *
+ * @param ports of the shop's instances
+ * @param rows to check what is stored, past the application
+ */
+record ShopPages(HttpClient http, Map<Region, Integer> ports, ForeshardDataSource rows, Failures failures)
+        implements Client {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int CENTS = 1_000;
 
     private static final String ORDER =
             "{\"id\":\"%s\",\"lines\":[{\"article\":\"pen\",\"cents\":250},{\"article\":\"paper\",\"cents\":750}]}";
-
-    private final Instances shop;
-
-    private ShopPages(Instances shop) {
-        this.shop = shop;
-    }
-
-    /**
-     * The shop in all regions.
-     *
-     * @param ports of its instances
-     * @param rows to check what is stored, past the application
-     */
-    record Instances(HttpClient http, Map<Region, Integer> ports, ForeshardDataSource rows, Failures failures)
-            implements Source {
-
-        static Instances start(Shop shop, Region first, Failures failures) throws InterruptedException {
-            HttpClient http =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-            return new Instances(http, shop.start(), shop.dataSource(first), failures);
-        }
-
-        @Override
-        public Client open() {
-            return new ShopPages(this);
-        }
-
-        @Override
-        public void close() {
-            rows.close();
-        }
-    }
 
     @Override
     public boolean read(Region region, ItemId item) {
@@ -74,7 +46,7 @@ final class ShopPages implements Client {
     }
 
     private HttpRequest.Builder request(Region region, ItemId item, String page) {
-        int port = Objects.requireNonNull(shop.ports().get(region));
+        int port = Objects.requireNonNull(ports.get(region));
         String customer =
                 URLEncoder.encode(item.customerId(), StandardCharsets.UTF_8).replace("+", "%20");
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/customers/" + customer + page))
@@ -83,14 +55,14 @@ final class ShopPages implements Client {
 
     private boolean isAnswered(HttpRequest request) {
         try {
-            HttpResponse<String> response = shop.http().send(request, BodyHandlers.ofString());
-            boolean answered = response.statusCode() / 100 == 2;
+            int status = http.send(request, BodyHandlers.ofString()).statusCode();
+            boolean answered = status / 100 == 2;
             if (!answered) {
-                shop.failures().count("HTTP " + response.statusCode());
+                failures.count("HTTP " + status);
             }
             return answered;
         } catch (IOException e) {
-            shop.failures().count(Failures.CONNECTION);
+            failures.count(Failures.CONNECTION);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -99,9 +71,6 @@ final class ShopPages implements Client {
 
     @Override
     public Optional<String> readBack(Region region, ItemId item) {
-        return Optional.of(new ShopCustomer(item.customerId(), shop.rows()).books(CENTS));
+        return Optional.of(new ShopCustomer(item.customerId(), rows).books(CENTS));
     }
-
-    @Override
-    public void close() {}
 }

@@ -5,6 +5,7 @@ import io.foreshard.core.Region;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -36,26 +37,24 @@ final class SidecarConnections implements Client {
     /** In the connection's default mode. */
     @Override
     public boolean read(Region region, ItemId item) {
-        try {
-            connection(region).get(item.key());
-            return true;
-        } catch (JedisException e) {
-            failures.count(e);
-            forget(region, e);
-            return false;
-        }
+        return isAnswered(region, connection -> connection.get(item.key()));
     }
 
     @Override
     public boolean write(Region region, ItemId item, WriteKind kind, String value) {
-        try {
-            Jedis connection = connection(region);
+        return isAnswered(region, connection -> {
             switch (kind) {
                 case SET -> connection.set(item.key(), value);
                 case INCR -> connection.incr(item.key());
                 case APPEND -> connection.append(item.key(), value + ItemLedger.SEPARATOR);
                 case ORDER -> throw new IllegalArgumentException("orders go to the shop, not to a sidecar");
             }
+        });
+    }
+
+    private boolean isAnswered(Region region, Consumer<Jedis> command) {
+        try {
+            command.accept(connection(region));
             return true;
         } catch (JedisException e) {
             failures.count(e);

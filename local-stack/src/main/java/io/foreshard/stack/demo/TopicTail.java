@@ -1,6 +1,7 @@
 package io.foreshard.stack.demo;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
@@ -12,7 +13,6 @@ import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -24,9 +24,6 @@ public final class TopicTail<T extends SpecificRecord> implements AutoCloseable 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final SchemaDirectory schemas;
-    private final RecordCodec<T> codec;
-    private final Consumer<T> sink;
     private final Thread thread;
     private volatile boolean closed;
 
@@ -44,28 +41,21 @@ public final class TopicTail<T extends SpecificRecord> implements AutoCloseable 
         Map<String, Object> properties = new HashMap<>(configuration
                 .kafka()
                 .clientProperties(configuration.controlPlaneRegions().get(0)));
-        this.schemas = new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), PATIENCE);
+        SchemaDirectory schemas =
+                new SchemaDirectory(properties, configuration.kafka().name(Topic.SCHEMAS), PATIENCE);
         properties.putAll(settings);
         this.consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        this.codec = RecordCodec.of(type, schemas);
-        this.sink = sink;
-        this.thread = new Thread(this::read, "tail-" + topic.topicName());
-        List<TopicPartition> partitions = consumer
-                .partitionsFor(configuration.kafka().name(topic), PATIENCE)
-                .stream()
-                .map(TopicTail::partition)
+        String name = configuration.kafka().name(topic);
+        List<TopicPartition> partitions = consumer.partitionsFor(name, PATIENCE).stream()
+                .map(info -> new TopicPartition(name, info.partition()))
                 .toList();
         consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = DaemonThreads.start("tail-" + topic.topicName(), () -> read(schemas, type, sink));
     }
 
-    private static TopicPartition partition(PartitionInfo info) {
-        return new TopicPartition(info.topic(), info.partition());
-    }
-
-    private void read() {
+    private void read(SchemaDirectory schemas, Class<T> type, Consumer<T> sink) {
+        RecordCodec<T> codec = RecordCodec.of(type, schemas);
         try (consumer;
                 schemas) {
             while (!closed) {

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,10 +115,7 @@ final class TraceWorkload {
         return "trace " + file.getFileName() + ": " + taken.size() + " of " + all
                 + " accesses, the busiest stretch from " + day(taken.get(0)) + " to " + day(taken.get(taken.size() - 1))
                 + ", " + customers + " customers, regions "
-                + regions.stream()
-                        .sorted(Comparator.naturalOrder())
-                        .map(Region::name)
-                        .collect(Collectors.joining(", "));
+                + regions.stream().sorted().map(Region::name).collect(Collectors.joining(", "));
     }
 
     private static LocalDate day(Access access) {

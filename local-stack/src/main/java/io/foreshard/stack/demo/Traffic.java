@@ -5,12 +5,12 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.stack.whatif.Access;
-import io.foreshard.stack.whatif.PlacementAccount;
+import io.foreshard.stack.whatif.ItemPlaces;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
 /** Sums what crosses regions from a moment on. Not thread-safe. */
-final class Traffic implements PlacementAccount {
+final class Traffic extends ItemPlaces {
 
     private final long fromMillis;
     private final CostConfiguration costs;
@@ -35,7 +35,7 @@ final class Traffic implements PlacementAccount {
     }
 
     @Override
-    public void access(Access access, Region home) {
+    protected void countAccess(Access access, Region home) {
         boolean waited = waits.test(access, home);
         if (access.timestampMillis() < fromMillis) {
             return;
@@ -49,7 +49,7 @@ final class Traffic implements PlacementAccount {
     }
 
     @Override
-    public void move(long timeMillis, ItemId item, Region from, Region target) {
+    protected void countMove(long timeMillis, ItemId item, Region from, Region target) {
         if (timeMillis >= fromMillis) {
             moves++;
             send(item, from, target);
@@ -65,11 +65,11 @@ final class Traffic implements PlacementAccount {
     }
 
     /** The sums, with copies that were fetched before a request. */
-    Placement sum(double prefetched, double prefetchedBytes, double prefetchedUsd) {
+    Placement sum(long prefetched, double prefetchedBytes, double prefetchedUsd) {
         return new Placement(
                 accesses == 0 ? 0 : paid / (double) accesses,
                 moves,
-                reads + Math.round(prefetched),
+                reads + prefetched,
                 Math.round(bytes + prefetchedBytes),
                 usd + prefetchedUsd);
     }

@@ -47,14 +47,6 @@ public record Workload(String description, Duration span, List<Access> past, Lis
         return accesses.stream().map(Access::region).distinct().sorted().toList();
     }
 
-    public List<String> customers() {
-        return accesses.stream()
-                .map(access -> access.item().customerId())
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
     public List<ItemId> items() {
         return accesses.stream().map(Access::item).distinct().sorted().toList();
     }

@@ -34,10 +34,8 @@ public final class Shop {
             "tables.shop.tables",
             "customers(id), orders, {table: order_lines, through: orders}");
 
-    /** A customer's rows. */
+    /** The table group, and so the item of a customer's rows. */
     public static final String ITEM = "shop";
-
-    private static final String GROUP = ITEM;
 
     /** As what the application logs in. */
     private static final String ROLE = "shop_application";
@@ -59,7 +57,7 @@ public final class Shop {
         List<PartitionConfiguration> partitions =
                 List.copyOf(configuration.partitions().values());
         PartitionId first = partitions.get(0).id();
-        String schema = "SET search_path = public;" + Release.exampleResource(GROUP, "schema.sql") + ACCESS;
+        String schema = "SET search_path = public;" + Release.exampleResource(ITEM, "schema.sql") + ACCESS;
         partitions.forEach(partition -> {
             List<String> own = customers.entrySet().stream()
                     .filter(customer -> customer.getValue().equals(partition.region()))
@@ -68,8 +66,8 @@ public final class Shop {
             create(partition, schema, own);
         });
         Shop shop = new Shop(stack);
-        shop.foreshard("tables", "install", GROUP);
-        shop.foreshard("adopt", GROUP, "--partition", first.name());
+        shop.foreshard("tables", "install", ITEM);
+        shop.foreshard("adopt", ITEM, "--partition", first.name());
         return shop;
     }
 
@@ -103,7 +101,7 @@ public final class Shop {
 
     /** All rows of a customer. */
     public static ItemId item(String customer) {
-        return new ItemId(customer, GROUP);
+        return new ItemId(customer, ITEM);
     }
 
     /** Starts an instance in each region. @return their ports */
@@ -120,10 +118,10 @@ public final class Shop {
 
     private Application application(Region region) {
         return new Application(
-                GROUP,
+                ITEM,
                 region,
                 "io.foreshard.examples.shop.ShopApplication",
-                () -> Release.exampleClassPath(GROUP),
+                () -> Release.exampleClassPath(ITEM),
                 Map.of("SHOP_SIDECAR", sidecar(region), "SHOP_USER", ROLE, "SHOP_PASSWORD", ROLE));
     }
 
@@ -133,7 +131,7 @@ public final class Shop {
 
     /** As an instance of the application in this region has it. */
     public ForeshardDataSource dataSource(Region region) {
-        return ForeshardDataSource.builder(sidecar(region), GROUP)
+        return ForeshardDataSource.builder(sidecar(region), ITEM)
                 .user(ROLE, ROLE)
                 .build();
     }

@@ -41,7 +41,7 @@ public final class CheapestWay {
         return List.of(way);
     }
 
-    private static int cheapest(double[] costs) {
+    static int cheapest(double[] costs) {
         int cheapest = 0;
         for (int region = 1; region < costs.length; region++) {
             cheapest = costs[region] < costs[cheapest] ? region : cheapest;

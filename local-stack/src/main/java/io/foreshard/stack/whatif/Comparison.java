@@ -27,7 +27,8 @@ public final class Comparison {
     private final Consumer<String> progress;
     private final List<Timeline> planned = new ArrayList<>();
 
-    private record Move(long timeMillis, ItemId item, Region target) {}
+    /** A move that the planner decided on. */
+    public record Move(long timeMillis, ItemId item, Region target) {}
 
     /**
      * @param moveCost in mean round trips between two regions
@@ -43,51 +44,35 @@ public final class Comparison {
         this.progress = progress;
     }
 
-    /** Adds a replay of analyzer and planner. */
-    public void plan(String name, PlacementSettings settings) {
-        plan(name, settings, forecast -> forecast, (time, item, target) -> {});
+    /** Adds a replay of analyzer and planner, and returns its moves. */
+    public List<Move> plan(String name, PlacementSettings settings) {
+        return plan(name, settings, forecast -> forecast);
     }
 
-    /**
-     * Adds a replay of analyzer and planner.
-     *
-     * @param forecast what the planner gets in place of each forecast
-     * @param moves gets every move
-     */
-    public void plan(
-            String name, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Replay.Moves moves) {
+    /** @param forecast what the planner gets in place of each forecast */
+    public List<Move> plan(String name, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast) {
         Timeline timeline = new Timeline(name, log, prices);
-        ItemPlaces places = new ItemPlaces(timeline);
-        List<Move> decided = new ArrayList<>();
-        Replay replay = new Replay(topology, settings, forecast, (time, item, target) -> {
-            moves.moved(time, item, target);
-            decided.add(new Move(time, item, target));
-        });
+        List<Move> moves = new ArrayList<>();
+        Replay replay = new Replay(
+                topology, settings, forecast, (time, item, target) -> moves.add(new Move(time, item, target)));
+        int carriedOut = 0;
+        int served = 0;
         for (Access access : log.accesses()) {
             replay.accept(access);
-            carryOut(decided, access.timestampMillis(), places);
-            var unused = places.serve(access);
-            if (replay.accesses() % PROGRESS_EVERY == 0) {
-                progress.accept(String.format(
-                        Locale.ROOT,
-                        "%s: %,d of %,d accesses",
-                        name,
-                        replay.accesses(),
-                        log.accesses().size()));
+            while (carriedOut < moves.size() && moves.get(carriedOut).timeMillis() < access.timestampMillis()) {
+                Move move = moves.get(carriedOut++);
+                timeline.move(move.timeMillis(), move.item(), move.target());
+            }
+            var unused = timeline.serve(access);
+            if (++served % PROGRESS_EVERY == 0) {
+                int all = log.accesses().size();
+                progress.accept(String.format(Locale.ROOT, "%s: %,d of %,d accesses", name, served, all));
             }
         }
-        carryOut(decided, Long.MAX_VALUE, places);
+        moves.stream().skip(carriedOut).forEach(move -> timeline.move(move.timeMillis(), move.item(), move.target()));
+        timeline.end();
         planned.add(timeline);
-    }
-
-    private static void carryOut(List<Move> decided, long beforeMillis, ItemPlaces places) {
-        decided.removeIf(move -> {
-            boolean due = move.timeMillis() < beforeMillis;
-            if (due) {
-                places.move(move.timeMillis(), move.item(), move.target());
-            }
-            return due;
-        });
+        return moves;
     }
 
     /**

@@ -17,13 +17,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Rows of a table with a header: separated by commas, semicolons or tabs, in quotes or not, columns in any order. Without a column
  * {@code operation} all are reads. Not thread-safe.
  */
-final class CsvRows implements RowSource {
+final class CsvRows {
 
     /** A quoted cell that does not end within so many characters is taken as it is. */
     private static final int MAX_ROW = 1 << 14;
@@ -93,17 +92,16 @@ final class CsvRows implements RowSource {
         return VisibleText.of(header.length() <= 200 ? header : header.substring(0, 200) + "…");
     }
 
-    @Override
-    public @Nullable Row next() throws IOException {
+    /** Blank lines are no rows. */
+    void read(Trace trace) throws IOException {
         for (String text = lines.readLine(); text != null; text = lines.readLine()) {
             line++;
             long start = line;
             String[] cells = cells(text);
             if (Arrays.stream(cells).anyMatch(cell -> !cell.isBlank())) {
-                return new Row(start, access(cells));
+                trace.add(start, access(cells));
             }
         }
-        return null;
     }
 
     private String[] cells(String text) throws IOException {
@@ -119,7 +117,7 @@ final class CsvRows implements RowSource {
     }
 
     private String[] split(String text) {
-        return text.split(separator == '\t' ? "\t" : String.valueOf(separator), -1);
+        return text.split(String.valueOf(separator), -1);
     }
 
     /** A quoted cell may hold line breaks. */

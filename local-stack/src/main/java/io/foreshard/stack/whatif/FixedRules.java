@@ -35,8 +35,6 @@ public final class FixedRules {
         int next(long millis, int region, int place);
     }
 
-    private record NamedRule(String name, Supplier<Rule> start) {}
-
     private FixedRules(AccessLog log, RegionPrices prices) {
         this.log = log;
         this.regions = List.copyOf(log.regions());
@@ -45,48 +43,40 @@ public final class FixedRules {
 
     /** All of them on a log, the cheapest first. */
     public static List<Timeline> run(AccessLog log, RegionPrices prices) {
-        FixedRules rules = new FixedRules(log, prices);
-        return rules.all().stream()
-                .map(rules::run)
-                .sorted(Comparator.comparingDouble(Timeline::cost))
-                .toList();
+        List<Timeline> timelines = new FixedRules(log, prices).all();
+        timelines.sort(Comparator.comparingDouble(Timeline::cost));
+        return timelines;
     }
 
-    private List<NamedRule> all() {
-        List<NamedRule> rules = new ArrayList<>();
-        rules.add(new NamedRule(SIMPLEST.get(0), () -> (millis, region, place) -> place));
+    private List<Timeline> all() {
+        List<Timeline> rules = new ArrayList<>();
+        rules.add(replay(SIMPLEST.get(0), () -> (millis, region, place) -> place));
         for (int length : IN_A_ROW) {
-            rules.add(new NamedRule(
-                    length == 1 ? SIMPLEST.get(1) : length + " in a row", () -> new InARow(length, length)));
+            rules.add(replay(length == 1 ? SIMPLEST.get(1) : length + " in a row", () -> new InARow(length, length)));
         }
-        rules.add(new NamedRule("majority of " + MAJORITY_DAYS + " days", Majority::new));
+        rules.add(replay("majority of " + MAJORITY_DAYS + " days", Majority::new));
         for (int[] lengths : HOME_AWARE) {
-            rules.add(new NamedRule(
+            rules.add(replay(
                     lengths[0] + " in a row at home, " + lengths[1] + " away",
                     () -> new InARow(lengths[0], lengths[1])));
         }
-        rules.add(new NamedRule("work function", LeastWork::new));
+        rules.add(replay("work function", LeastWork::new));
         return rules;
     }
 
-    private Timeline run(NamedRule named) {
-        Timeline timeline = new Timeline(named.name(), log, prices);
-        ItemPlaces places = new ItemPlaces(timeline);
+    private Timeline replay(String name, Supplier<Rule> start) {
+        Timeline timeline = new Timeline(name, log, prices);
         Map<ItemId, Rule> rules = new HashMap<>();
         for (Access access : log.accesses()) {
-            int place = regions.indexOf(places.serve(access));
-            int next = rules.computeIfAbsent(
-                            access.item(), unseen -> named.start().get())
+            int place = regions.indexOf(timeline.serve(access));
+            int next = rules.computeIfAbsent(access.item(), unseen -> start.get())
                     .next(access.timestampMillis(), regions.indexOf(access.region()), place);
             if (next != place) {
-                places.move(access.timestampMillis(), access.item(), regions.get(next));
+                timeline.move(access.timestampMillis(), access.item(), regions.get(next));
             }
         }
+        timeline.end();
         return timeline;
-    }
-
-    private double price(int from, int home) {
-        return prices.access(regions.get(from), regions.get(home));
     }
 
     /** Moves to a region after some accesses in a row; another number counts for the region with most accesses so far. */
@@ -142,14 +132,12 @@ public final class FixedRules {
 
         @Override
         public int next(long millis, int region, int place) {
+            Region from = regions.get(region);
             for (int i = 0; i < work.length; i++) {
-                work[i] += (started || i == place ? 0 : prices.move()) + price(region, i);
+                work[i] += (started || i == place ? 0 : prices.move()) + prices.access(from, regions.get(i));
             }
             started = true;
-            int best = 0;
-            for (int i = 1; i < work.length; i++) {
-                best = work[i] < work[best] ? i : best;
-            }
+            int best = CheapestWay.cheapest(work);
             for (int i = 0; i < work.length; i++) {
                 work[i] = Math.min(work[i], work[best] + prices.move());
             }

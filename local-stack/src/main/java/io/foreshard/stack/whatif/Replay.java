@@ -38,6 +38,7 @@ import io.foreshard.core.placement.StayBook;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.analyzer.AnalyzerSettings;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,16 +68,12 @@ public final class Replay {
     private final long refreshMillis;
     private final Map<Region, PopulationProfile> profiles = new HashMap<>();
     private final Map<ItemId, TrackedItem> items = new HashMap<>();
-    private final PriorityQueue<Due> agenda = new PriorityQueue<>();
+    private final PriorityQueue<Due> agenda =
+            new PriorityQueue<>(Comparator.comparingLong(Due::millis).thenComparingLong(Due::sequence));
     private long sequence;
-    private long accesses;
-
-    public Replay(Topology topology, PlacementSettings settings, Moves moves) {
-        this(topology, settings, forecast -> forecast, moves);
-    }
 
     /** @param forecast what the planner gets in place of each forecast */
-    Replay(Topology topology, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Moves moves) {
+    public Replay(Topology topology, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Moves moves) {
         this.topology = topology;
         this.forecast = forecast;
         this.moves = moves;
@@ -104,21 +101,7 @@ public final class Replay {
     }
 
     /** When an item is to be scored or looked at again; entries that the item no longer waits for are skipped. */
-    private record Due(long millis, long sequence, TrackedItem item, boolean score) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            int byTime = Long.compare(millis, other.millis);
-            return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
-        }
-    }
-
-    public long accesses() {
-        return accesses;
-    }
-
-    public int items() {
-        return items.size();
-    }
+    private record Due(long millis, long sequence, TrackedItem item, boolean score) {}
 
     /** Takes the next access; what was due before it is done first. */
     public void accept(Access access) {
@@ -127,20 +110,15 @@ public final class Replay {
             agenda.remove();
             fire(due);
         }
-        accesses++;
         TrackedItem item = items.computeIfAbsent(access.item(), id -> begin(id, access.region(), now));
         Move awaited = item.probation;
         if (awaited != null) {
             endProbation(item, awaited, access.region().equals(awaited.target()), now);
         }
         analyzer.closeWindows(item.state, windows.indexOf(now), this::profileOf);
-        AccessFacts facts = analyzer.onAccess(
-                item.state,
-                access.region(),
-                now,
-                access.isWrite() ? 0 : 1,
-                access.isWrite() ? 1 : 0,
-                profileOf(access.region()));
+        int writes = access.isWrite() ? 1 : 0;
+        AccessFacts facts =
+                analyzer.onAccess(item.state, access.region(), now, 1 - writes, writes, profileOf(access.region()));
         facts.run().ifPresent(run -> onRun(item, Observations.of(run), now));
         onAnomalies(item, facts.anomalies(), now);
         long windowEnd = windows.endOf(windows.indexOf(now));
@@ -248,10 +226,8 @@ public final class Replay {
 
     private void endProbation(TrackedItem item, Move awaited, boolean demanded, long now) {
         boolean late = now > awaited.deadline().toEpochMilli();
-        if (late || demanded) {
-            item.probation = null;
-        }
         if (late) {
+            item.probation = null;
             MigrationOutcome aborted =
                     new MigrationOutcome(awaited.target(), MigrationOutcome.Kind.ABORTED, awaited.deadline());
             Instant heardOf = Instant.ofEpochMilli(now);

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Topologies with one partition a region. Pure functions on files. */
 public final class RoundTrips {
@@ -36,8 +37,11 @@ public final class RoundTrips {
         return topology(regions, trips);
     }
 
-    /** Round trips of a file with a header and rows {@code region,region,milliseconds}; it may name more regions than are used. */
-    public static Topology read(Path file, Collection<Region> used) throws IOException {
+    /** Round trips of a file with a header and rows {@code region,region,milliseconds}; it may name more regions than are used. Without a file, {@link #alike}. */
+    public static Topology read(@Nullable Path file, Collection<Region> used) throws IOException {
+        if (file == null) {
+            return alike(used);
+        }
         Map<Region, Map<Region, Duration>> trips = new HashMap<>();
         TreeSet<Region> regions = new TreeSet<>(used);
         List<String> lines = Files.readAllLines(file);

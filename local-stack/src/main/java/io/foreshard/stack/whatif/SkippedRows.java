@@ -55,12 +55,7 @@ public final class SkippedRows {
             return first;
         }
         String others = kind.lines.stream().skip(1).map(String::valueOf).collect(Collectors.joining(", "));
-        return first
-                + String.format(
-                        Locale.ROOT,
-                        "; %,d more rows like it: %s%s",
-                        kind.count - 1,
-                        others,
-                        kind.count > MAX_LINES ? ", …" : "");
+        String more = kind.count > MAX_LINES ? ", …" : "";
+        return first + String.format(Locale.ROOT, "; %,d more rows like it: %s%s", kind.count - 1, others, more);
     }
 }

@@ -9,7 +9,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
@@ -31,7 +30,7 @@ final class TextFile {
     static BufferedReader open(Path file) throws IOException {
         InputStream raw = new BufferedInputStream(Files.newInputStream(file), BUFFER);
         try {
-            String start = HexFormat.of().formatHex(peek(raw, 4));
+            String start = peek(raw);
             for (Map.Entry<String, String> archive : OTHER_ARCHIVES.entrySet()) {
                 if (start.startsWith(archive.getKey())) {
                     throw new IllegalArgumentException(file + " is a " + archive.getValue() + " file; unpack it first");
@@ -48,21 +47,19 @@ final class TextFile {
 
     /** By the byte-order mark, which is skipped. */
     private static Charset charset(InputStream bytes) throws IOException {
-        byte[] start = peek(bytes, 3);
-        if (Arrays.equals(start, new byte[] {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF})) {
+        String start = peek(bytes);
+        if (start.startsWith("efbbbf")) {
             bytes.skipNBytes(3);
             return StandardCharsets.UTF_8;
         }
-        boolean isUtf16 = start.length >= 2
-                && ((start[0] == (byte) 0xFF && start[1] == (byte) 0xFE)
-                        || (start[0] == (byte) 0xFE && start[1] == (byte) 0xFF));
-        return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        return start.startsWith("fffe") || start.startsWith("feff") ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
-    private static byte[] peek(InputStream bytes, int count) throws IOException {
-        bytes.mark(count);
-        byte[] start = bytes.readNBytes(count);
+    /** The first four bytes, in hexadecimal. */
+    private static String peek(InputStream bytes) throws IOException {
+        bytes.mark(4);
+        byte[] start = bytes.readNBytes(4);
         bytes.reset();
-        return start;
+        return HexFormat.of().formatHex(start);
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.LongStream;
 
 /** What one placement of a log did and cost, in equal steps of the log's time. Not thread-safe. */
-public final class Timeline implements PlacementAccount {
+public final class Timeline extends ItemPlaces {
 
     private static final int STEPS = 60;
 
@@ -39,7 +39,7 @@ public final class Timeline implements PlacementAccount {
     }
 
     @Override
-    public void access(Access access, Region home) {
+    protected void countAccess(Access access, Region home) {
         double price = prices.access(access.region(), home);
         int step = step(access.timestampMillis());
         accesses[step]++;
@@ -48,7 +48,7 @@ public final class Timeline implements PlacementAccount {
     }
 
     @Override
-    public void move(long timeMillis, ItemId item, Region from, Region target) {
+    protected void countMove(long timeMillis, ItemId item, Region from, Region target) {
         int step = step(timeMillis);
         moves[step]++;
         cost[step] += prices.move();

@@ -73,7 +73,6 @@ public final class WhatIf implements Callable<Integer> {
 
     @Option(
             names = "--html",
-            defaultValue = "whatif.html",
             paramLabel = "FILE",
             description = "Where to write the page with charts (default: ${DEFAULT-VALUE})")
     private Path html = Path.of("whatif.html");
@@ -95,9 +94,8 @@ public final class WhatIf implements Callable<Integer> {
                     + log.accesses().size());
         }
         Topology topology = topology(configurations, log.regions());
-        Double given = cost;
-        double move = given != null
-                ? given
+        double move = cost != null
+                ? cost
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
         Comparison comparison = new Comparison(log, topology, move, this::log);
         for (int i = 0; i < policies.size(); i++) {
@@ -106,9 +104,8 @@ public final class WhatIf implements Callable<Integer> {
         }
         WhatIfResult result = comparison.result(trace.toString(), false);
         Report.writeHtml(WhatIf.class, "whatif.html", result, html);
-        Path data = json;
-        if (data != null) {
-            Report.writeJson(result, data);
+        if (json != null) {
+            Report.writeJson(result, json);
         }
         PrintWriter out = spec.commandLine().getOut();
         result.print(out);
@@ -118,15 +115,11 @@ public final class WhatIf implements Callable<Integer> {
     }
 
     private Topology topology(List<PolicyConfiguration> configurations, SortedSet<Region> used) throws IOException {
-        Path file = roundTrips;
-        if (file != null) {
-            return RoundTrips.read(file, used);
-        }
         Optional<PolicyConfiguration> first = configurations.stream()
                 .filter(one -> !one.roundTrips().isEmpty())
                 .findFirst();
-        if (first.isEmpty()) {
-            return RoundTrips.alike(used);
+        if (roundTrips != null || first.isEmpty()) {
+            return RoundTrips.read(roundTrips, used);
         }
         List<Region> known = first.get().regions();
         for (Region region : used) {

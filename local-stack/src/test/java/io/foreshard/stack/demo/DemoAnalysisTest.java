@@ -9,6 +9,8 @@ import io.foreshard.core.Region;
 import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import io.foreshard.stack.demo.DemoResult.Owners;
 import io.foreshard.stack.demo.DemoResult.Writes;
+import io.foreshard.stack.report.Report;
+import io.foreshard.stack.whatif.Access;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,13 +52,13 @@ class DemoAnalysisTest {
     @Test
     void aMoveCountsWhereItCommittedAndAheadIfTheRunHadNotBegun() {
         DemoAnalysis analysis = analysis(List.of(
-                move("m1", "COOLDOWN", "", 59_500),
-                move("m2", "COOLDOWN", "", 70_500),
-                move("m3", "COOLDOWN", "", 10_000),
-                move("m4", "ABORTED", "DEADLINE", 0),
-                move("m5", "ABORTED", "STORE_FAILED", 0),
-                move("m6", "ABORTED", "MAP_CHANGED", 0),
-                move("m7", "ABORTED", "ABORT_REQUESTED", 0)));
+                move("COOLDOWN", "", 59_500),
+                move("COOLDOWN", "", 70_500),
+                move("COOLDOWN", "", 10_000),
+                move("ABORTED", "DEADLINE", 0),
+                move("ABORTED", "STORE_FAILED", 0),
+                move("ABORTED", "MAP_CHANGED", 0),
+                move("ABORTED", "ABORT_REQUESTED", 0)));
         assertEquals(2, analysis.migrations().done());
         assertEquals(1, analysis.migrations().ahead());
         assertEquals(4, analysis.migrations().aborted());
@@ -99,10 +101,9 @@ class DemoAnalysisTest {
                         "follow-last", analysis.treated(), analysis.migrations(), analysis.whole())),
                 null,
                 analysis.timeline());
-        DemoReport report = new DemoReport();
         Path page = folder.resolve("sub/report.html");
-        report.writeHtml(result, page);
-        report.writeJson(result, folder.resolve("out.json"));
+        DemoReport.writeHtml(result, page);
+        Report.writeJson(result, folder.resolve("out.json"));
         String html = Files.readString(page);
         assertTrue(html.contains("uPlot=function") || html.contains("uPlot"), "the chart library is inside");
         assertTrue(!html.contains("a </script> workload"), "data cannot end the script");
@@ -111,8 +112,8 @@ class DemoAnalysisTest {
                 List.of("remote_share", "first_access_local_share", "p50_ms", "before_first_access", "double")) {
             assertTrue(json.contains("\"" + name + "\""), name);
         }
-        assertTrue(report.terminal(result).contains("10 acknowledged writes, 0 lost"));
-        assertTrue(report.terminal(result).contains("follow-last"));
+        assertTrue(DemoReport.terminal(result).contains("10 acknowledged writes, 0 lost"));
+        assertTrue(DemoReport.terminal(result).contains("follow-last"));
     }
 
     private DemoAnalysis analysis(List<MoveObserved> moves) {
@@ -123,12 +124,13 @@ class DemoAnalysisTest {
 
     private void access(String customer, int second, boolean remote, String region, long latencyMillis) {
         ItemId item = new ItemId(customer, "i");
-        served.add(new ServedAccess(second * 1000L, item, region, false, 100, remote));
-        seen.add(new Observation(second * 1000L, item, new Region(region), false, latencyMillis * 1_000_000, 0, true));
+        served.add(new ServedAccess(second * 1000L, item, region, 100, remote));
+        seen.add(new Observation(
+                new Access(second * 1000L, item, new Region(region), false), latencyMillis * 1_000_000, 0, true));
     }
 
-    private MoveObserved move(String id, String state, String cause, long committed) {
-        return new MoveObserved(id, new ItemId(treated, "i"), "b", state, cause, committed, 60_000, 1000);
+    private MoveObserved move(String state, String cause, long committed) {
+        return new MoveObserved(new ItemId(treated, "i"), "b", state, cause, committed, 60_000, 1000);
     }
 
     private static String customer(boolean inControl) {

@@ -2,7 +2,7 @@ package io.foreshard.stack.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.foreshard.stack.demo.ItemLedger.Finding;
+import io.foreshard.stack.demo.DemoResult.Writes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -13,9 +13,9 @@ class ItemLedgerTest {
         ItemLedger ledger = new ItemLedger(WriteKind.SET);
         ledger.acknowledge("a");
         ledger.acknowledge("b");
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("b")));
-        assertEquals(new Finding(1, 0), ledger.check(Optional.of("a")));
-        assertEquals(new Finding(1, 0), ledger.check(Optional.empty()));
+        assertEquals(new Writes(2, 0, 0, 0), ledger.check(Optional.of("b")));
+        assertEquals(new Writes(2, 0, 1, 0), ledger.check(Optional.of("a")));
+        assertEquals(new Writes(2, 0, 1, 0), ledger.check(Optional.empty()));
     }
 
     @Test
@@ -23,8 +23,8 @@ class ItemLedgerTest {
         ItemLedger ledger = new ItemLedger(WriteKind.SET);
         ledger.acknowledge("a");
         ledger.leaveOpen("b");
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("a")));
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("b")));
+        assertEquals(new Writes(1, 1, 0, 0), ledger.check(Optional.of("a")));
+        assertEquals(new Writes(1, 1, 0, 0), ledger.check(Optional.of("b")));
     }
 
     @Test
@@ -33,10 +33,10 @@ class ItemLedgerTest {
         ledger.acknowledge("1");
         ledger.acknowledge("2");
         ledger.leaveOpen("3");
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("2")));
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("3")));
-        assertEquals(new Finding(1, 0), ledger.check(Optional.of("1")));
-        assertEquals(new Finding(0, 2), ledger.check(Optional.of("5")));
+        assertEquals(new Writes(2, 1, 0, 0), ledger.check(Optional.of("2")));
+        assertEquals(new Writes(2, 1, 0, 0), ledger.check(Optional.of("3")));
+        assertEquals(new Writes(2, 1, 1, 0), ledger.check(Optional.of("1")));
+        assertEquals(new Writes(2, 1, 0, 2), ledger.check(Optional.of("5")));
     }
 
     @Test
@@ -45,9 +45,9 @@ class ItemLedgerTest {
         ledger.acknowledge("x");
         ledger.acknowledge("y");
         ledger.leaveOpen("z");
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("x;y;")));
-        assertEquals(new Finding(0, 0), ledger.check(Optional.of("x;y;z;")));
-        assertEquals(new Finding(1, 1), ledger.check(Optional.of("x;x;")));
-        assertEquals(new Finding(2, 0), ledger.check(Optional.empty()));
+        assertEquals(new Writes(2, 1, 0, 0), ledger.check(Optional.of("x;y;")));
+        assertEquals(new Writes(2, 1, 0, 0), ledger.check(Optional.of("x;y;z;")));
+        assertEquals(new Writes(2, 1, 1, 1), ledger.check(Optional.of("x;x;")));
+        assertEquals(new Writes(2, 1, 2, 0), ledger.check(Optional.empty()));
     }
 }

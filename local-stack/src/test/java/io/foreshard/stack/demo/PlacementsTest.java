@@ -9,6 +9,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import io.foreshard.stack.demo.DemoResult.Placement;
+import io.foreshard.stack.whatif.Access;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +38,9 @@ class PlacementsTest {
         ItemId other = new ItemId("other", "i");
         access(50, other, A, false, 500);
         List<MoveObserved> moves = List.of(
-                new MoveObserved("m", ITEM, "b", "COOLDOWN", "", 150, 100, 0),
-                new MoveObserved("n", other, "b", "COOLDOWN", "", 60, 10, 0),
-                new MoveObserved("o", other, "a", "COOLDOWN", "", 70, 20, 0));
+                new MoveObserved(ITEM, "b", "COOLDOWN", "", 150, 100, 0),
+                new MoveObserved(other, "b", "COOLDOWN", "", 60, 10, 0),
+                new MoveObserved(other, "a", "COOLDOWN", "", 70, 20, 0));
         List<PrefetchSample> prefetches =
                 List.of(new PrefetchSample(0, 3, 0, 0, 0), new PrefetchSample(300, 5, 1, 0, 1));
         Topology topology = new Topology(
@@ -85,7 +86,7 @@ class PlacementsTest {
     }
 
     private void access(long at, ItemId item, Region region, boolean write, long latencyMillis) {
-        seen.add(new Observation(at, item, region, write, latencyMillis * 1_000_000, 0, true));
-        served.add(new ServedAccess(at, item, region.name(), write, write ? 0 : 100, false));
+        seen.add(new Observation(new Access(at, item, region, write), latencyMillis * 1_000_000, 0, true));
+        served.add(new ServedAccess(at, item, region.name(), write ? 0 : 100, false));
     }
 }

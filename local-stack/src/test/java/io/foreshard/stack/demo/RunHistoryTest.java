@@ -32,6 +32,6 @@ class RunHistoryTest {
     }
 
     private static ServedAccess access(long at, String region) {
-        return new ServedAccess(at, ITEM, region, false, 100, false);
+        return new ServedAccess(at, ITEM, region, 100, false);
     }
 }

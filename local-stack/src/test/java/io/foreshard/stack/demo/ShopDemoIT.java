@@ -23,7 +23,7 @@ class ShopDemoIT {
     void customers_move_while_they_buy_and_every_purchase_is_found() throws IOException {
         Path json = folder.resolve("demo.json");
         int code = CommandLines.of(new Demo(), CommandLine.ExitCode.USAGE)
-                .registerConverter(Duration.class, DemoDuration::parse)
+                .registerConverter(Duration.class, Demo::duration)
                 .execute(
                         "--tables",
                         "--duration=30s",
