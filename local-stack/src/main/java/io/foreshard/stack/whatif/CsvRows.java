@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Rows of a table with a header: separated by commas, semicolons or tabs, in quotes or not, columns in any order. Without a column
@@ -104,15 +105,28 @@ final class CsvRows {
         }
     }
 
+    /** A line whose quotes make no sense is taken as it is, and the lines after it are rows of their own. */
     private String[] cells(String text) throws IOException {
         if (text.indexOf('"') < 0) {
             return split(text);
         }
-        String whole = count(text, '"') % 2 == 0 ? text : withRestOfQuotes(text);
-        try (MappingIterator<String[]> rows = quoted.readValues(whole)) {
-            return rows.hasNext() ? rows.next() : new String[0];
-        } catch (IOException e) {
-            return split(text);
+        long start = line;
+        String[] cells = unquoted(count(text, '"') % 2 == 0 ? text : withRestOfQuotes(text))
+                .orElse(null);
+        if (cells == null && line > start) {
+            lines.reset();
+            line = start;
+        }
+        return cells == null ? split(text) : cells;
+    }
+
+    /** Empty unless the text is one well-formed row. */
+    private Optional<String[]> unquoted(String text) {
+        try (MappingIterator<String[]> rows = quoted.readValues(text)) {
+            List<String[]> all = rows.readAll();
+            return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
+        } catch (IOException malformed) {
+            return Optional.empty();
         }
     }
 

@@ -125,4 +125,19 @@ class TraceTest {
         byte[] cut = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, 0, 1};
         assertTrue(refusal(cut).contains("is a damaged gzip file"), refusal(cut));
     }
+
+    @Test
+    void strayQuotesNeitherEndTheReadingNorHideOtherRows() throws IOException {
+        for (List<String> items : List.of(List.of("\"open", "b"), List.of("\"a\"b", "c"), List.of("5\"", "b", "7\""))) {
+            StringBuilder text = new StringBuilder("timestamp_ms,customer_id,region,data_item\n");
+            items.forEach(
+                    item -> text.append("1767571200000,c,eu,").append(item).append('\n'));
+            AccessLog log = AccessLog.read(Files.writeString(folder.resolve("quotes.csv"), text), line -> {});
+            assertEquals(
+                    items,
+                    log.accesses().stream()
+                            .map(access -> access.item().itemId())
+                            .toList());
+        }
+    }
 }
