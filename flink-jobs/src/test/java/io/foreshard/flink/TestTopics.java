@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.schemas.topics.TopicCreation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,15 +49,15 @@ public final class TestTopics implements AutoCloseable {
     public static TestTopics create(String bootstrapServers, String prefix, Map<Topic, Integer> partitions)
             throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers))) {
-            admin.createTopics(Arrays.stream(Topic.values())
+            TopicCreation.create(
+                    admin,
+                    Arrays.stream(Topic.values())
                             .map(topic -> new NewTopic(
                                             prefix + topic.topicName(),
                                             partitions.getOrDefault(topic, topic.defaultPartitions()),
                                             (short) 1)
                                     .configs(topic.compacted() ? Map.of("cleanup.policy", "compact") : Map.of()))
-                            .toList())
-                    .all()
-                    .get();
+                            .toList());
         }
         return new TestTopics(bootstrapServers, prefix);
     }
