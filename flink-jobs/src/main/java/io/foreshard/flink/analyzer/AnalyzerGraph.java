@@ -56,7 +56,7 @@ public final class AnalyzerGraph {
                 .uid("item-analysis");
         SingleOutputStreamOperator<AccessAnomaly> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
                 .connect(ticks)
-                .process(new RegionWatch(settings), RecordType.ofRecord(AccessAnomaly.class))
+                .process(new RegionWatch(settings))
                 .name("region watch")
                 .setParallelism(1)
                 .uid("region-watch");

@@ -13,6 +13,8 @@ import java.util.TreeMap;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
@@ -27,7 +29,7 @@ import org.apache.flink.util.OutputTag;
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, AccessAnomaly>
-        implements CheckpointedFunction {
+        implements CheckpointedFunction, ResultTypeQueryable<AccessAnomaly> {
 
     static final OutputTag<RegionAlarm> ALARMS =
             new OutputTag<>("region-alarms", RecordType.ofRecord(RegionAlarm.class));
@@ -42,6 +44,12 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
 
     RegionWatch(AnalyzerSettings settings) {
         this.settings = settings;
+    }
+
+    /** The overload of {@code process} that takes the type is internal to Flink. */
+    @Override
+    public TypeInformation<AccessAnomaly> getProducedType() {
+        return RecordType.ofRecord(AccessAnomaly.class);
     }
 
     @Override

@@ -10,6 +10,8 @@ import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.state.OperatorStateStore;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
@@ -27,7 +29,7 @@ import org.apache.flink.util.Collector;
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AdmissionFunction
         extends KeyedCoProcessFunction<Integer, MigrationRequest, MigrationEvent, MigrationRequest>
-        implements CheckpointedFunction {
+        implements CheckpointedFunction, ResultTypeQueryable<MigrationRequest> {
 
     private static final long serialVersionUID = 1L;
 
@@ -47,6 +49,12 @@ final class AdmissionFunction
 
     AdmissionFunction(PlannerSettings settings) {
         this.settings = settings;
+    }
+
+    /** The overload of {@code process} that takes the type is internal to Flink. */
+    @Override
+    public TypeInformation<MigrationRequest> getProducedType() {
+        return RecordType.ofRecord(MigrationRequest.class);
     }
 
     @Override

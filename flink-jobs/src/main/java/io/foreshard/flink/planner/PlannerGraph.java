@@ -87,7 +87,7 @@ public final class PlannerGraph {
         return candidates
                 .keyBy(request -> EVERYBODY, Types.INT)
                 .connect(migrations.keyBy(event -> EVERYBODY, Types.INT))
-                .process(new AdmissionFunction(settings), RecordType.ofRecord(MigrationRequest.class))
+                .process(new AdmissionFunction(settings))
                 .name("admission")
                 .uid("admission")
                 .setParallelism(1)
