@@ -47,7 +47,7 @@ public final class ExpectedDemand {
         Arrays.fill(weights, 1);
     }
 
-    /** @param weights what an access from each region counts, above 0 */
+    /** @param weights what an access from each region counts, at least 0 */
     public ExpectedDemand(
             long startMillis,
             long windowMillis,
@@ -142,10 +142,10 @@ public final class ExpectedDemand {
         return sum;
     }
 
-    /** The accesses expected from a region between two event times; empty if none ever came from there. */
+    /** The accesses expected from a region between two event times; empty if none ever came from there, or they weigh nothing. */
     public Optional<AccessForecast> accesses(Region region, long fromMillis, long untilMillis) {
         int row = regions.indexOf(region);
-        if (row < 0) {
+        if (row < 0 || weights[row] == 0) {
             return Optional.empty();
         }
         double mean = Math.max(MIN_ACCESSES, between(region, fromMillis, untilMillis) / weights[row]);

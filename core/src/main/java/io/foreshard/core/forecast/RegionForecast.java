@@ -11,7 +11,7 @@ import java.util.List;
  * @param upper 97.5 % quantile of that
  * @param model that forecast this region
  * @param windowMeans weighted accesses expected in each window after the assessment's window end, oldest first
- * @param accessWeight what an access counts in these numbers, by the share of writes; above 0
+ * @param accessWeight what an access counts in these numbers, by the share of writes; at least 0
  */
 public record RegionForecast(
         Region region,
