@@ -26,7 +26,11 @@ final class Observations {
 
     private Observations() {}
 
+    /** @throws IllegalArgumentException if it cannot be planned with */
     static ScoreObservation of(MobilityScore score) {
+        if (score.getWindowMillis() <= 0) {
+            throw new IllegalArgumentException("windowMillis " + score.getWindowMillis() + ": expected above 0");
+        }
         List<RegionForecast> forecasts = score.getForecasts().stream()
                 .map(forecast -> new RegionForecast(
                         new Region(forecast.getRegion()),
@@ -37,12 +41,23 @@ final class Observations {
                         forecast.getWindowMeans(),
                         forecast.getAccessWeight()))
                 .toList();
+        forecasts.forEach(Observations::requireUsable);
         return new ScoreObservation(
                 Instant.ofEpochMilli(score.getWindowEnd()),
                 score.getHomeEpoch(),
                 Math.max(0, Math.min(1, score.getScore())),
                 ExpectedDemand.of(score.getWindowEnd(), score.getWindowMillis(), forecasts),
                 score.getTrigger() == ScoreTrigger.ANOMALY);
+    }
+
+    private static void requireUsable(RegionForecast forecast) {
+        boolean usable = Double.isFinite(forecast.mean() + forecast.lower() + forecast.upper())
+                && forecast.accessWeight() >= 0
+                && forecast.windowMeans().stream().allMatch(mean -> mean >= 0 && Float.isFinite(mean));
+        if (!usable) {
+            throw new IllegalArgumentException("forecast of " + forecast.region()
+                    + ": expected finite numbers, and no negative windowMeans or accessWeight");
+        }
     }
 
     static RunObservation of(AccessRun run) {
