@@ -19,14 +19,12 @@ import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.connector.base.DeliveryGuarantee;
-import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
-import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * The ends of one job: its sources and sinks, with names, uids, event time and dead letters. For one thread, while the job is
@@ -186,13 +184,9 @@ public final class JobWiring {
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
         properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));
-        RecordTypeSerializer<T> records = new RecordTypeSerializer<>(sink.type());
-        RecordSink.Keying<T> keying = sink.keying();
-        KafkaRecordSerializationSchema<T> serialization = (record, context, timestamp) ->
-                new ProducerRecord<>(topic, keying.of(record), records.codec().encode(record));
         return KafkaSink.<T>builder()
                 .setKafkaProducerConfig(properties)
-                .setRecordSerializer(serialization)
+                .setRecordSerializer(new RecordSerialization<>(topic, sink))
                 .setDeliveryGuarantee(delivery)
                 .setTransactionalIdPrefix(clientName() + "-" + topic)
                 .build();
