@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Watches the components of a stack. One that ends is reported, and the others continue without it: that is what a test that kills one
- * wants to see. Only components that ask for it are restarted. Thread-safe; one restart at a time.
+ * wants to see. Only components that ask for it are restarted. Thread-safe; one restart of a component at a time.
  */
 final class Supervision implements AutoCloseable {
 
@@ -19,11 +19,14 @@ final class Supervision implements AutoCloseable {
 
     private static final Duration PERIOD = Duration.ofMinutes(5);
 
+    /** A restart may wait for another component that is down, so it must not hold up the restart of that one. */
+    private static final int RESTARTS_AT_ONCE = 16;
+
     private final Progress progress;
     private final Consumer<Component> onRestarted;
     private final Map<Component, CompletableFuture<Void>> lives = new HashMap<>();
     private final Map<Component, Deque<Long>> restarts = new HashMap<>();
-    private final Tasks restarter = new Tasks("stack-restarter", 1);
+    private final Tasks restarter = new Tasks("stack-restarter", RESTARTS_AT_ONCE);
 
     Supervision(Progress progress, Consumer<Component> onRestarted) {
         this.progress = progress;
@@ -105,7 +108,9 @@ final class Supervision implements AutoCloseable {
     }
 
     private void replaceNow(Component component, Runnable change) {
-        change.run();
-        onRestarted.accept(component);
+        synchronized (component) {
+            change.run();
+            onRestarted.accept(component);
+        }
     }
 }

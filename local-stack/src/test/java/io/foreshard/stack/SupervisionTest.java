@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +70,25 @@ class SupervisionTest {
         supervision.watch(broken);
         StackException e = assertThrows(StackException.class, () -> supervision.restart(broken));
         assertEquals("kafka: port 9092 is taken", e.getMessage());
+    }
+
+    @Test
+    void aRestartThatWaitsForAnotherComponentDoesNotHoldUpThatOne() throws Exception {
+        FakeComponent sidecar = new FakeComponent("sidecar", false);
+        FakeComponent etcd = new FakeComponent("etcd", false);
+        CountDownLatch sidecarStarts = new CountDownLatch(1);
+        CompletableFuture<Void> etcdIsBack = new CompletableFuture<Void>().orTimeout(10, TimeUnit.SECONDS);
+        try (Tasks faults = new Tasks("fault", 2)) {
+            faults.start(() -> supervision.replace(sidecar, () -> {
+                sidecarStarts.countDown();
+                etcdIsBack.join();
+                sidecar.restart();
+            }));
+            sidecarStarts.await();
+            faults.start(() -> supervision.replace(etcd, () -> etcdIsBack.complete(null)));
+            faults.awaitAll(Duration.ofSeconds(20));
+        }
+        assertEquals(1, sidecar.restarts);
     }
 
     @Test
