@@ -28,14 +28,30 @@ BEGIN
 END
 $$;
 
+-- A condition for all rows of a customer in one table. It leaves the planner no join to choose: after a vacuum during a copy, statistics say that the
+-- tables are empty, and it would compare each row with each parent. Rows are looked up by their parents, or without an index for that, parents in a hash.
+-- Its users turn sequential scans off, which would compare each row with the whole array.
+CREATE OR REPLACE FUNCTION foreshard_tables.rows_condition(m foreshard_tables.member, p_customer text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF m.parent IS NULL THEN
+        RETURN format(m.condition, p_customer);
+    END IF;
+    PERFORM FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
+    WHERE i.indrelid = m.name::regclass AND a.attname = m.reference AND i.indisvalid AND i.indpred IS NULL;
+    RETURN format(CASE WHEN FOUND THEN '%I = ANY (ARRAY(SELECT %I FROM %s WHERE %s))' ELSE '(%I IN (SELECT %I FROM %s WHERE %s)) IS TRUE' END,
+        m.reference, m.parent_id, m.parent,
+        (SELECT format(p.condition, p_customer) FROM foreshard_tables.member p WHERE p.table_group = m.table_group AND p.name = m.parent));
+END
+$$;
+
 -- What a migration needs to know of a customer. known: whether the key column can hold such a customer. seen: another number after each change of the owner record,
--- 0 without one. held_rows, held_bytes: what is here, counted up to p_limit rows of each table.
+-- 0 without one. held_rows, held_bytes: what is here, counted up to p_limit rows, parents first.
 CREATE OR REPLACE FUNCTION foreshard_tables.state(
     p_group text, p_customer text, p_limit integer, OUT known boolean, OUT role text, OUT epoch bigint, OUT version bigint, OUT fence_epoch bigint,
     OUT fence_claim bigint, OUT closed boolean, OUT inherited boolean, OUT successor text, OUT seen bigint, OUT held_rows bigint, OUT held_bytes bigint)
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
 DECLARE
-    v_table record;
+    v_table foreshard_tables.member;
     v_rows bigint;
     v_bytes bigint;
 BEGIN
@@ -46,9 +62,10 @@ BEGIN
     seen := coalesce(seen, 0);
     held_rows := 0;
     held_bytes := 0;
-    FOR v_table IN SELECT m.name, m.condition FROM foreshard_tables.member m WHERE m.table_group = p_group AND known AND p_limit > 0 LOOP
+    FOR v_table IN SELECT * FROM foreshard_tables.member m WHERE m.table_group = p_group AND known ORDER BY m.position LOOP
+        EXIT WHEN held_rows >= p_limit;
         EXECUTE format('SELECT count(*), coalesce(sum(pg_column_size(r.*)), 0) FROM (SELECT * FROM %s WHERE %s LIMIT %s) r',
-            v_table.name, format(v_table.condition, p_customer), p_limit) INTO v_rows, v_bytes;
+            v_table.name, foreshard_tables.rows_condition(v_table, p_customer), p_limit - held_rows) INTO v_rows, v_bytes;
         held_rows := held_rows + v_rows;
         held_bytes := held_bytes + v_bytes;
     END LOOP;
@@ -63,7 +80,7 @@ $$;
 
 -- All rows of a customer, each as an array of texts; null if there are more, or more bytes.
 CREATE OR REPLACE FUNCTION foreshard_tables.rows_of(p_group text, p_customer text, p_limit integer, p_bytes integer) RETURNS json
-LANGUAGE plpgsql STABLE SET intervalstyle = 'postgres' SET bytea_output = 'hex' SET extra_float_digits = 1 AS $$
+LANGUAGE plpgsql STABLE SET enable_seqscan = off SET intervalstyle = 'postgres' SET bytea_output = 'hex' SET extra_float_digits = 1 AS $$
 DECLARE
     v_table record;
     v_rows json;
@@ -72,10 +89,10 @@ DECLARE
     v_left bigint := p_limit;
 BEGIN
     FOR v_table IN
-        SELECT m.name, format(m.condition, p_customer) AS condition, array_agg(c.name) AS names, array_agg(c.type) AS types,
+        SELECT m.name, foreshard_tables.rows_condition(m, p_customer) AS condition, array_agg(c.name) AS names, array_agg(c.type) AS types,
             string_agg(format('%I::text', c.name), ', ') AS texts
         FROM foreshard_tables.member m, foreshard_tables.columns_of(m.name) c
-        WHERE m.table_group = p_group GROUP BY m.name, m.condition, m.position ORDER BY m.position
+        WHERE m.table_group = p_group GROUP BY m.table_group, m.position ORDER BY m.position
     LOOP
         EXECUTE format('SELECT json_agg(ARRAY[%s]::text), count(*) FROM (SELECT * FROM %s WHERE %s LIMIT %s) r',
             v_table.texts, v_table.name, v_table.condition, v_left + 1) INTO v_rows, v_count;
@@ -90,12 +107,12 @@ END
 $$;
 
 -- Children first.
-CREATE OR REPLACE FUNCTION foreshard_tables.delete_rows(p_group text, p_customer text) RETURNS void LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION foreshard_tables.delete_rows(p_group text, p_customer text) RETURNS void LANGUAGE plpgsql SET enable_seqscan = off AS $$
 DECLARE
-    v_table record;
+    v_table foreshard_tables.member;
 BEGIN
-    FOR v_table IN SELECT m.name, m.condition FROM foreshard_tables.member m WHERE m.table_group = p_group ORDER BY m.position DESC LOOP
-        EXECUTE format('DELETE FROM %s WHERE %s', v_table.name, format(v_table.condition, p_customer));
+    FOR v_table IN SELECT * FROM foreshard_tables.member m WHERE m.table_group = p_group ORDER BY m.position DESC LOOP
+        EXECUTE format('DELETE FROM %s WHERE %s', v_table.name, foreshard_tables.rows_condition(v_table, p_customer));
     END LOOP;
 END
 $$;

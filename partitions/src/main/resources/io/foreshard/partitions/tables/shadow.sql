@@ -8,7 +8,7 @@ DROP FUNCTION IF EXISTS foreshard_tables.selection(text, text);
 -- What to COPY, parents first. header: a batch without rows.
 CREATE OR REPLACE FUNCTION foreshard_tables.tables_of(p_group text, p_customer text)
 RETURNS TABLE (name text, columns text, condition text, header json) LANGUAGE sql STABLE AS $$
-    SELECT m.name, string_agg(format('%I', c.name), ', '), format(m.condition, p_customer),
+    SELECT m.name, string_agg(format('%I', c.name), ', '), foreshard_tables.rows_condition(m, p_customer),
         json_build_object('name', m.name, 'names', array_agg(c.name), 'types', array_agg(c.type))
     FROM foreshard_tables.member m, foreshard_tables.columns_of(m.name) c
     WHERE m.table_group = p_group GROUP BY m.table_group, m.position ORDER BY m.position

@@ -12,6 +12,7 @@ import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand.Activate;
+import io.foreshard.core.store.StoreCommand.DeleteReleased;
 import io.foreshard.core.store.StoreCommand.Drop;
 import io.foreshard.core.store.StoreCommand.Freeze;
 import io.foreshard.core.store.StoreCommand.InstallShadow;
@@ -130,6 +131,63 @@ class LargeCustomerIT {
         for (int i = 0; i < 20; i++) {
             assertEquals(before.own(), shops.store(EU).inspect(large).own());
             assertEquals(before.snapshot(), shops.store(EU).inspect(large).snapshot());
+        }
+    }
+
+    /** A vacuum during the copy finds many pages without a row, and the planner then takes any join to be cheap. */
+    @Test
+    void statisticsFromTheTimeOfACopyHoldUpNoMigration() throws SQLException, IOException {
+        try (TwoShops empty = new TwoShops()) {
+            for (PartitionId id : List.of(EU, US)) {
+                empty.execute(id, """
+                        ALTER TABLE visits ADD COLUMN id uuid PRIMARY KEY DEFAULT gen_random_uuid();
+                        ALTER TABLE orders SET (autovacuum_enabled = off);
+                        ALTER TABLE order_lines SET (autovacuum_enabled = off)""");
+                try (TableGroupInstallation installation = empty.installation(id)) {
+                    installation.install(Optional.of(EU));
+                }
+            }
+            empty.execute(EU, """
+                    INSERT INTO customers (id, name) VALUES (42, 'Ann'), (43, 'Bob');
+                    INSERT INTO orders (customer_id, amount) SELECT 42, n FROM generate_series(1, 15000) n;
+                    INSERT INTO orders (customer_id, amount) SELECT 43, n FROM generate_series(1, 500) n;
+                    INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM orders""");
+            ItemId large = new ItemId("42", "shop");
+            ItemId small = new ItemId("43", "shop");
+            Fence there = new Fence(7, 1);
+            InstallShadow install = new InstallShadow(there, StoreFixture.snapshot(empty.store(EU), large), 1);
+            StoreFixture.done(empty.store(US), large, install);
+            empty.execute(US, "VACUUM ANALYZE orders, order_lines");
+            StoreFixture.move(empty.store(EU), empty.store(US), large, there);
+            StoreFixture.move(empty.store(EU), empty.store(US), small, there);
+
+            Fence back = new Fence(8, 1);
+            for (ItemId customer : List.of(small, large)) {
+                StoreFixture.move(empty.store(US), empty.store(EU), customer, back);
+                StoreFixture.done(empty.store(US), customer, new DeleteReleased(back));
+            }
+            assertEquals(15_500, empty.rows(EU, "SELECT FROM order_lines").size());
+            assertEquals(List.of(), empty.rows(US, "SELECT FROM order_lines"));
+        }
+    }
+
+    @Test
+    void rowsWithoutAnIndexOnTheirParentMoveToo() throws SQLException, IOException {
+        try (TwoShops unindexed = new TwoShops()) {
+            for (PartitionId id : List.of(EU, US)) {
+                unindexed.execute(
+                        id, "ALTER TABLE order_lines DROP CONSTRAINT order_lines_pkey, ADD PRIMARY KEY (number)");
+            }
+            unindexed.execute(EU, """
+                    INSERT INTO customers (id, name) VALUES (42, 'Ann'), (43, 'Bob');
+                    INSERT INTO orders (customer_id, amount) VALUES (42, 1), (43, 2);
+                    INSERT INTO order_lines (order_id, article) SELECT id, 'for' || customer_id FROM orders""");
+            ItemId customer = new ItemId("42", "shop");
+            Fence fence = new Fence(7, 1);
+            StoreFixture.move(unindexed.store(EU), unindexed.store(US), customer, fence);
+            StoreFixture.done(unindexed.store(EU), customer, new DeleteReleased(fence));
+            assertEquals(List.of("(for42)"), unindexed.rows(US, "SELECT article FROM order_lines"));
+            assertEquals(List.of("(for43)"), unindexed.rows(EU, "SELECT article FROM order_lines"));
         }
     }
 
