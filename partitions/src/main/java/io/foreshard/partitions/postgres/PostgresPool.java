@@ -45,11 +45,12 @@ public final class PostgresPool implements AutoCloseable {
 
     /**
      * Statistics may say that a table is empty while it holds a million new rows: the checks of foreign keys would then read all of it for each row. The server
-     * ends a transaction that nobody continues, since it holds back vacuum.
+     * ends a transaction that nobody continues, since it holds back vacuum. Pages go to the disk as they are written: in one burst they would hold up the
+     * commits of others.
      */
     private static final String BULK_SETTINGS =
             "SET statement_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
-                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'";
+                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'; SET backend_flush_after = '256kB'";
 
     private static final Duration BULK_TIMEOUT = Duration.ofMinutes(30);
 
