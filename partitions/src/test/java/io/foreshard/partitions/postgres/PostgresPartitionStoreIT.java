@@ -213,8 +213,13 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest {
                         "ALTER SYSTEM SET ssl_ca_file = '" + keys.resolve("certified.pem") + "'",
                         "ALTER SYSTEM SET ssl = on",
                         "SELECT pg_reload_conf()"));
-        TimeUnit.SECONDS.sleep(1);
-        assertEquals("", failureWith(keys, "certified.pem", "certified"));
+        // The server reloads in the background, and the first handshake of a JVM takes seconds on a busy machine.
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        String failure = failureWith(keys, "certified.pem", "certified");
+        while (!failure.isEmpty() && System.nanoTime() < deadline) {
+            failure = failureWith(keys, "certified.pem", "certified");
+        }
+        assertEquals("", failure);
         String expired = failureWith(keys, "old.pem", "old");
         assertTrue(expired.contains("the certificate in " + keys.resolve("old.pem") + " is valid from"), expired);
         String missing = failureWith(keys, "none.pem", "certified");
