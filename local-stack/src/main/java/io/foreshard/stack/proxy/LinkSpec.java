@@ -1,5 +1,7 @@
 package io.foreshard.stack.proxy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+
 /**
  * One directed way from a region to one server in another region. Immutable.
  *
@@ -13,6 +15,7 @@ package io.foreshard.stack.proxy;
 public record LinkSpec(String name, String from, String to, int listenPort, int targetPort, double roundTripMillis) {
 
     /** Whether it is the address of a server for all regions, rather than a way between two. */
+    @JsonIgnore
     public boolean isLocal() {
         return from.equals(to);
     }
