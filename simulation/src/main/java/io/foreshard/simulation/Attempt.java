@@ -40,7 +40,7 @@ final class Attempt extends Actor {
     }
 
     void met(Fault fault) {
-        world.coverage.met(migration.state(), fault);
+        world.tally.met(migration.state(), fault, 1);
     }
 
     /** Once its executor has dropped it, nothing it was waiting for counts any more. */

@@ -18,10 +18,14 @@ final class Campaign {
     private final Optional<Bug> bug;
     private final PrintWriter progress;
     private final AtomicLong next;
-    private final Report report = new Report();
+    private final Tally tally = new Tally();
     private final long startedNanos = System.nanoTime();
     private volatile boolean stopped;
     private long reportedNanos = startedNanos;
+    private Optional<Seed.Outcome> broken = Optional.empty();
+
+    /** @param broken the lowest seed among those that were run in which an invariant broke */
+    record Report(Tally tally, long nanos, Optional<Seed.Outcome> broken) {}
 
     Campaign(long first, long seeds, Optional<Bug> bug, PrintWriter progress) {
         this.first = first;
@@ -39,8 +43,7 @@ final class Campaign {
             stopped = true;
             throw new IllegalStateException("the simulation itself failed", e);
         }
-        report.tookNanos(System.nanoTime() - startedNanos);
-        return report;
+        return new Report(tally, System.nanoTime() - startedNanos, broken);
     }
 
     /** Seeds are taken in their order, so none below a violation is left out. */
@@ -55,9 +58,10 @@ final class Campaign {
     }
 
     private synchronized void add(Seed.Outcome outcome) {
-        report.add(outcome);
+        tally.add(outcome.tally());
         if (outcome.violation().isPresent()) {
             stopped = true;
+            broken = broken.filter(other -> other.seed() < outcome.seed()).or(() -> Optional.of(outcome));
         }
         long now = System.nanoTime();
         if (now - reportedNanos > PROGRESS_EVERY_NANOS) {
@@ -65,10 +69,10 @@ final class Campaign {
             progress.printf(
                     Locale.ROOT,
                     "%d of %d seeds, %d events, %.0f seeds/s%n",
-                    report.seeds(),
+                    tally.seeds,
                     seeds,
-                    report.events(),
-                    report.seeds() * 1e9 / (now - startedNanos));
+                    tally.events,
+                    tally.seeds * 1e9 / (now - startedNanos));
             progress.flush();
         }
     }

@@ -3,7 +3,6 @@ package io.foreshard.simulation;
 import io.foreshard.core.store.ChangeLogPage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The published change log of one store: a topic that grows, and the publisher that fills it, which may begin again at an
@@ -16,17 +15,12 @@ final class ChangeFeed extends Actor {
     private static final int PAGE = 100;
 
     final StoreServer store;
-    final List<Message> topic = new ArrayList<>();
+
+    /** A page that is not full is a heartbeat too: everything up to its time is in the topic by then. */
+    final List<ChangeLogPage> topic = new ArrayList<>();
+
     private long position;
     private long durablePosition;
-
-    /**
-     * One record of the topic.
-     *
-     * @param change absent for a heartbeat
-     * @param watermark for a heartbeat: everything up to this clock time of the store is above it in the topic
-     */
-    record Message(Optional<ChangeLogPage.Entry> change, long watermark) {}
 
     ChangeFeed(Cluster cluster, StoreServer store) {
         super(cluster, new Node("publisher of " + store.id(), 0), TIMEOUT_MICROS);
@@ -52,11 +46,8 @@ final class ChangeFeed extends Actor {
         if (from != position) {
             return;
         }
-        page.entries().forEach(entry -> topic.add(new Message(Optional.of(entry), 0)));
+        topic.add(page);
         durablePosition = position;
         position = page.nextSequence();
-        if (!page.full()) {
-            topic.add(new Message(Optional.empty(), page.asOfMillis()));
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Watermark;
+import io.foreshard.core.store.ChangeLogPage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class ChangeFollower extends Actor {
             return;
         }
         offsets.replaceAll((feed, offset) -> {
-            feed.topic.subList(offset, feed.topic.size()).forEach(message -> accept(feed, message));
+            feed.topic.subList(offset, feed.topic.size()).forEach(page -> accept(feed, page));
             return feed.topic.size();
         });
     }
@@ -53,11 +54,10 @@ final class ChangeFollower extends Actor {
         watermarks.values().forEach(watermark -> watermark.followFrom(nowMillis() + cache.clockSkewMillis));
     }
 
-    private void accept(ChangeFeed feed, ChangeFeed.Message message) {
-        if (message.change().isPresent()) {
-            cache.changed(message.change().get(), nowMillis());
-        } else {
-            watermark(feed.store.id()).advance(message.watermark());
+    private void accept(ChangeFeed feed, ChangeLogPage page) {
+        page.entries().forEach(change -> cache.changed(change, nowMillis()));
+        if (!page.full()) {
+            watermark(feed.store.id()).advance(page.asOfMillis());
         }
     }
 }

@@ -33,8 +33,6 @@ final class Invariants {
     private final Map<Place, Long> epochs = new HashMap<>();
     private long checkedRevision;
     private boolean hasStoreChanged;
-    private int committed;
-    private int aborted;
 
     /** An item at a store. */
     private record Place(StoreServer store, ItemId item) {}
@@ -46,14 +44,6 @@ final class Invariants {
 
     void storeChanged() {
         hasStoreChanged = true;
-    }
-
-    int committed() {
-        return committed;
-    }
-
-    int aborted() {
-        return aborted;
     }
 
     /** Everything that can be seen of stores and map at this moment. */
@@ -271,13 +261,13 @@ final class Invariants {
             throw new Violation("commit and abort exclude each other", "committed the aborted " + record);
         }
         truth.commit(home);
-        committed++;
+        world.tally.committed++;
     }
 
     void removed(StoredRecord stored) {
         world.log(() -> "etcd: record removed, " + stored);
         if (stored.record().state() == MigrationState.ABORTING) {
-            aborted++;
+            world.tally.aborted++;
         }
     }
 }

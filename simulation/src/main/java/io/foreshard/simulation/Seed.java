@@ -19,15 +19,7 @@ final class Seed {
      * @param story what happened, if it was asked for
      * @param trace a digest of everything that happened, the same whenever the seed is run
      */
-    record Outcome(
-            long seed,
-            Optional<String> violation,
-            List<String> story,
-            long events,
-            int committed,
-            int aborted,
-            Coverage coverage,
-            long trace) {}
+    record Outcome(long seed, Optional<String> violation, List<String> story, Tally tally, long trace) {}
 
     static Outcome run(long seed, Optional<Bug> bug, boolean kept) {
         World world = new World(seed, bug, kept);
@@ -39,16 +31,10 @@ final class Seed {
             violation = Optional.of(String.valueOf(e.getMessage()));
             world.log(() -> "VIOLATION: " + e.getMessage());
         }
-        Invariants seen = cluster.invariants;
-        return new Outcome(
-                seed,
-                violation,
-                world.story,
-                world.scheduler.happened(),
-                seen.committed(),
-                seen.aborted(),
-                world.coverage,
-                world.dice.nextLong() ^ world.scheduler.nowMicros());
+        world.tally.seeds = 1;
+        world.tally.events = world.scheduler.happened();
+        long trace = world.dice.nextLong() ^ world.scheduler.nowMicros();
+        return new Outcome(seed, violation, world.story, world.tally, trace);
     }
 
     private static void run(World world, Cluster cluster) {

@@ -69,12 +69,12 @@ public final class Simulate implements Callable<Integer> {
             int large = explore(taken, Scope.usual(true), out);
             return large == CommandLine.ExitCode.OK ? explore(taken, Scope.usual(false), out) : large;
         }
-        Campaign campaign = new Campaign(first, seeds, taken, spec.commandLine().getErr());
-        Report report = campaign.run();
-        report.print(out);
-        report.firstViolation().ifPresent(seed -> printStory(seed, taken, out));
+        Campaign.Report report =
+                new Campaign(first, seeds, taken, spec.commandLine().getErr()).run();
+        report.tally().print(out, report.nanos());
+        report.broken().ifPresentOrElse(seed -> printStory(seed, taken, out), () -> out.println("No violation."));
         out.flush();
-        return report.firstViolation().isPresent() ? VIOLATION : CommandLine.ExitCode.OK;
+        return report.broken().isPresent() ? VIOLATION : CommandLine.ExitCode.OK;
     }
 
     private static int explore(Optional<Bug> taken, Scope scope, PrintWriter out) {
@@ -110,7 +110,9 @@ public final class Simulate implements Callable<Integer> {
                                 + Arrays.stream(Bug.values()).map(Bug::id).toList()));
     }
 
-    private static void printStory(long seed, Optional<Bug> bug, PrintWriter out) {
+    private static void printStory(Seed.Outcome broken, Optional<Bug> bug, PrintWriter out) {
+        long seed = broken.seed();
+        out.println("VIOLATION in seed " + seed + ": " + broken.violation().orElseThrow());
         out.println();
         out.println("The story of seed " + seed + ":");
         Seed.run(seed, bug, true).story().forEach(out::println);

@@ -13,7 +13,7 @@ final class World {
     final Scheduler scheduler = new Scheduler();
     final Dice dice;
     final List<String> story = new ArrayList<>();
-    final Coverage coverage = new Coverage();
+    final Tally tally = new Tally();
     final StoreRules rules;
     private final boolean keepsStory;
     private Profile profile;
@@ -40,7 +40,7 @@ final class World {
     }
 
     void met(Optional<MigrationState> state, Fault fault) {
-        state.ifPresent(in -> coverage.met(in, fault));
+        state.ifPresent(in -> tally.met(in, fault, 1));
     }
 
     void log(Supplier<String> line) {

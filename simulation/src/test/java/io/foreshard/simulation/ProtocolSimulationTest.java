@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.simulation.Campaign.Report;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Optional;
@@ -24,10 +25,12 @@ class ProtocolSimulationTest {
     void a_fixed_set_of_seeds_breaks_no_invariant_and_meets_every_kind_of_fault() {
         Report report = new Campaign(1, FIXED_SEEDS, Optional.empty(), NOWHERE).run();
         assertHolds(report);
-        assertTrue(report.events() >= 200 * FIXED_SEEDS, () -> report.events() + " events");
-        assertTrue(report.committed() + report.aborted() >= 2 * FIXED_SEEDS, () -> report.committed() + " commits");
+        assertTrue(report.tally().events >= 200 * FIXED_SEEDS, () -> report.tally().events + " events");
+        assertTrue(
+                report.tally().committed + report.tally().aborted >= 2 * FIXED_SEEDS,
+                () -> report.tally().committed + " commits");
         for (Fault fault : Fault.values()) {
-            assertTrue(report.coverage().count(MigrationState.FROZEN, fault) > 0, () -> fault + " while frozen");
+            assertTrue(report.tally().count(MigrationState.FROZEN, fault) > 0, () -> fault + " while frozen");
         }
     }
 
@@ -41,7 +44,7 @@ class ProtocolSimulationTest {
     @EnumSource(Bug.class)
     void every_removed_rule_leads_to_a_violation(Bug bug) {
         Report report = new Campaign(1, SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
-        assertTrue(report.firstViolation().isPresent(), () -> bug + " was not noticed in " + report.seeds() + " seeds");
+        assertTrue(report.broken().isPresent(), () -> bug + " was not noticed in " + report.tally().seeds + " seeds");
     }
 
     @Test
@@ -50,7 +53,7 @@ class ProtocolSimulationTest {
             Seed.Outcome quiet = Seed.run(seed, Optional.of(Bug.READS_DURING_COMMIT), false);
             Seed.Outcome logged = Seed.run(seed, Optional.of(Bug.READS_DURING_COMMIT), true);
             assertEquals(quiet.trace(), logged.trace());
-            assertEquals(quiet.events(), logged.events());
+            assertEquals(quiet.tally().events, logged.tally().events);
             assertEquals(quiet.violation(), logged.violation());
             assertFalse(logged.story().isEmpty());
             quiet.violation()
@@ -60,9 +63,6 @@ class ProtocolSimulationTest {
     }
 
     private static void assertHolds(Report report) {
-        assertTrue(
-                report.violation().isEmpty(),
-                () -> "seed " + report.firstViolation() + ": "
-                        + report.violation().orElse(""));
+        assertEquals(Optional.empty(), report.broken().map(seed -> "seed " + seed.seed() + ": " + seed.violation()));
     }
 }
