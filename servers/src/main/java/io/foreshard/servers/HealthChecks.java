@@ -26,6 +26,11 @@ public final class HealthChecks {
         return () -> page(port, "/health").contains("\"true\"");
     }
 
+    /** An HTTP page of loopback answers 200. */
+    public static HealthCheck http(int port, String path) {
+        return () -> status(port, path) == 200;
+    }
+
     /** The body of an HTTP page of loopback. */
     public static String page(int port, String path) throws IOException {
         HttpURLConnection connection = open(port, path);

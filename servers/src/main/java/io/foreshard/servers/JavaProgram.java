@@ -1,6 +1,8 @@
 package io.foreshard.servers;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The Java that runs us, for children made of the same jars. */
 public final class JavaProgram {
@@ -15,5 +17,29 @@ public final class JavaProgram {
     /** The class path of this JVM. */
     public static String classPath() {
         return System.getProperty("java.class.path");
+    }
+
+    /** The command that runs a main class. */
+    public static List<String> command(List<String> options, String classPath, String mainClass, List<?> arguments) {
+        List<String> command = new ArrayList<>(List.of(path().toString()));
+        command.addAll(options);
+        command.addAll(List.of("-cp", classPath, mainClass));
+        arguments.forEach(argument -> command.add(argument.toString()));
+        return command;
+    }
+
+    /** The same with the class path of this JVM. */
+    public static List<String> command(List<String> options, Class<?> main, Object... arguments) {
+        return command(options, classPath(), main.getName(), List.of(arguments));
+    }
+
+    /** What another JVM answers to a diagnostic command, e.g. {@code GC.run}. */
+    public static String jcmd(long processId, String command) {
+        String jcmd = path().resolveSibling("jcmd").toString();
+        Programs.Result asked = Programs.run(List.of(jcmd, Long.toString(processId), command));
+        if (asked.exitCode() != 0) {
+            throw new IllegalStateException("jcmd could not reach process " + processId + ": " + asked.output());
+        }
+        return asked.output();
     }
 }

@@ -125,11 +125,7 @@ public final class KafkaServer extends Server {
 
     @Override
     protected ChildProcess.Spec spec() {
-        List<String> command = java("-Xmx" + options.heap());
-        if (!options.optimized()) {
-            command.add(1, QUICKLY_COMPILED);
-        }
-        command.addAll(List.of("kafka.Kafka", configuration().toString()));
+        List<String> command = java(options.heap(), options.optimized(), "kafka.Kafka", List.of(configuration()));
         return ChildProcess.Spec.of(name(), command, folder(), log());
     }
 
@@ -155,9 +151,8 @@ public final class KafkaServer extends Server {
         if (Files.exists(data().resolve("meta.properties"))) {
             return;
         }
-        List<String> command = java("-Xmx128m", QUICKLY_COMPILED);
-        command.addAll(List.of("kafka.tools.StorageTool", "format", "--standalone", "--cluster-id", CLUSTER_ID));
-        command.addAll(List.of("--config", configuration().toString()));
+        List<?> arguments = List.of("format", "--standalone", "--cluster-id", CLUSTER_ID, "--config", configuration());
+        List<String> command = java("128m", false, "kafka.tools.StorageTool", arguments);
         Path formatLog = folder().resolve("format.log");
         ChildProcess.run(ChildProcess.Spec.of("kafka format", command, folder(), formatLog), FORMAT_TIMEOUT);
     }
@@ -220,18 +215,12 @@ public final class KafkaServer extends Server {
             Map.entry("num.io.threads", "4"),
             Map.entry("log.cleaner.dedupe.buffer.size", "8388608"));
 
-    private List<String> java(String... options) {
-        List<String> command = new ArrayList<>();
-        command.add(JavaProgram.path().toString());
-        command.addAll(List.of(options));
-        command.addAll(List.of(
-                "-XX:+UseSerialGC",
-                "-Xshare:auto",
-                "-Djava.awt.headless=true",
-                "-Dlog4j2.configurationFile=" + logConfiguration().toUri(),
-                "-cp",
-                System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath())));
-        return command;
+    private List<String> java(String heap, boolean optimized, String mainClass, List<?> arguments) {
+        List<String> jvm = new ArrayList<>(optimized ? List.of() : List.of(QUICKLY_COMPILED));
+        jvm.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-Xshare:auto", "-Djava.awt.headless=true"));
+        jvm.add("-Dlog4j2.configurationFile=" + logConfiguration().toUri());
+        String classPath = System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath());
+        return JavaProgram.command(jvm, classPath, mainClass, arguments);
     }
 
     private static void requireClassPath() {
