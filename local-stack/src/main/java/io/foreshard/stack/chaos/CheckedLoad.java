@@ -4,13 +4,17 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +22,14 @@ import java.util.stream.Stream;
  * promised of clients and migrations while it is closed early. For one thread.
  */
 public final class CheckedLoad implements AutoCloseable {
+
+    private static final double STRICT_WRITES = 0.6;
+    private static final double BOUNDED_WRITES = 0.25;
+    private static final double EXPIRING = 0.1;
+    private static final int THINK_MILLIS = 30;
+    private static final int FAILED_MILLIS = 100;
+    private static final int MAX_CLIENTS = 1_000;
+    private static final Duration END_TIMEOUT = Duration.ofMinutes(1);
 
     /** What clients wait for an item that is frozen. */
     private static final long PROBE_MICROS = 1_000_000;
@@ -30,9 +42,9 @@ public final class CheckedLoad implements AutoCloseable {
     private final List<Integer> ports;
     private final Items items = new Items();
     private final History history;
-    private final MigrationOutcomes outcomes;
-    private final ChaosClients clients;
+    private final Tasks clients = new Tasks("chaos-client", MAX_CLIENTS);
     private final MigrationPressure migrations;
+    private volatile boolean stopped;
 
     /**
      * @param historyFile gets every operation
@@ -46,18 +58,55 @@ public final class CheckedLoad implements AutoCloseable {
         List<Region> regions = stack.configuration().regions();
         this.ports = regions.stream().map(stack::sidecarPort).toList();
         this.history = new History(historyFile);
-        this.outcomes = new MigrationOutcomes(stack.configuration());
-        this.clients = new ChaosClients(items, ports, history);
         this.migrations = new MigrationPressure(
                 stack.configuration(),
                 () -> Stream.concat(items.current().stream(), others.stream()).toList(),
                 seed);
     }
 
-    /** @param number of connections; half of them read strictly */
+    /** @param number of connections, each with one operation after the other; in each region half of them read strictly */
     public void start(int number, long seed) {
-        clients.start(number, seed);
+        IntStream.range(0, number).forEach(i -> clients.start(() -> work(i, new Random(seed * 31 + i))));
         migrations.start();
+    }
+
+    private void work(int index, Random random) throws InterruptedException {
+        int port = ports.get(index % ports.size());
+        boolean strict = index / ports.size() % 2 == 0;
+        try (SidecarConnection connection = new SidecarConnection("client-" + index, port, strict, history)) {
+            while (!stopped) {
+                boolean answered = random.nextDouble() < EXPIRING
+                        ? lockOrCount(connection, random)
+                        : writeOrRead(connection, random, strict ? STRICT_WRITES : BOUNDED_WRITES);
+                TimeUnit.MILLISECONDS.sleep(answered ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
+            }
+        }
+    }
+
+    private boolean writeOrRead(SidecarConnection connection, Random random, double writes) {
+        boolean write = random.nextDouble() < writes;
+        ItemId item = items.pick(random);
+        Optional<Value> answer = write ? write(connection, item) : connection.read(item);
+        return answer.isPresent();
+    }
+
+    /** As services do it: whoever sets a lock has it until it expires; a window is set before it is counted up. */
+    private boolean lockOrCount(SidecarConnection connection, Random random) {
+        if (random.nextBoolean()) {
+            return connection.setIfAbsent(items.pickLock(random), items.nextToken());
+        }
+        ItemId window = items.pickWindow(random, history.micros());
+        return connection.setIfAbsent(window, "0")
+                && connection.increment(window).isPresent();
+    }
+
+    private Optional<Value> write(SidecarConnection connection, ItemId item) {
+        if (Items.isCounter(item.key())) {
+            return connection.increment(item);
+        }
+        Optional<Value> written = connection.append(item, items.nextToken());
+        written.ifPresent(value -> items.onLength(item, value.version()));
+        return written;
     }
 
     /** A sidecar that says it is ready must serve items of every partition. */
@@ -84,7 +133,7 @@ public final class CheckedLoad implements AutoCloseable {
     /** What has happened so far, in words. */
     public String summary() {
         return history.acknowledgedWrites() + " writes and " + history.answeredReads() + " reads answered, "
-                + outcomes.counts();
+                + migrations.counts();
     }
 
     /**
@@ -94,7 +143,8 @@ public final class CheckedLoad implements AutoCloseable {
      */
     public LoadResult end(Duration stalenessBound) throws IOException, InterruptedException {
         migrations.stop();
-        clients.stop();
+        stopped = true;
+        clients.awaitAll(END_TIMEOUT); // fails if a client has failed for a reason of ours
         progress.log("waiting for all migrations to end, then reading every item back");
         FinalState state;
         try (SidecarConnection connection = new SidecarConnection("audit", ports.get(0), true, history);
@@ -104,7 +154,7 @@ public final class CheckedLoad implements AutoCloseable {
         history.close();
         progress.log("checking the history");
         List<Operation> operations = History.read(historyFile);
-        return new LoadResult(operations, outcomes.counts(), HistoryCheck.of(operations, state, stalenessBound));
+        return new LoadResult(operations, migrations.counts(), HistoryCheck.of(operations, state, stalenessBound));
     }
 
     Items items() {
@@ -113,9 +163,9 @@ public final class CheckedLoad implements AutoCloseable {
 
     @Override
     public void close() {
+        stopped = true;
         migrations.close();
         clients.close();
-        outcomes.close();
         history.close();
     }
 }

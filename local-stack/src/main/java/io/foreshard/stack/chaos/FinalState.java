@@ -7,6 +7,7 @@ import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.stack.DirectStores;
+import io.foreshard.stack.chaos.Violation.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,14 @@ record FinalState(Map<String, Item> items, List<String> migrations) {
     FinalState {
         items = Map.copyOf(items);
         migrations = List.copyOf(migrations);
+    }
+
+    /** Where the stores' owner records disagree with the map, and what has not ended. */
+    List<Violation> violations() {
+        List<Violation> violations = new ArrayList<>();
+        items.forEach((key, item) -> item.check(key, violations));
+        migrations.forEach(record -> violations.add(new Violation(Kind.STUCK, record, "a migration does not end")));
+        return violations;
     }
 
     /**
@@ -48,8 +57,36 @@ record FinalState(Map<String, Item> items, List<String> migrations) {
             Home home = new ShardMap(stores.etcd()).locate(item).home();
             return new Item(value, writable, home, claims);
         }
+
+        private void check(String key, List<Violation> violations) {
+            List<Claim> accepting = claims.stream()
+                    .filter(claim -> claim.role() == Role.OWNER || claim.role() == Role.PREPARED)
+                    .toList();
+            String story = "the map says " + home + ", the stores " + claims;
+            if (accepting.isEmpty()) {
+                violations.add(new Violation(Kind.STUCK, key, "no store owns it: " + story));
+            } else if (accepting.size() > 1 || !accepting.get(0).isAt(home)) {
+                violations.add(new Violation(Kind.DOUBLE_OWNER, key, story));
+            }
+            if (claims.stream().anyMatch(Claim::isUnfinished)) {
+                violations.add(new Violation(Kind.STUCK, key, "a move left something behind: " + story));
+            }
+            if (value.isEmpty() || !writable) {
+                String refused = value.isEmpty() ? "read" : "write";
+                violations.add(new Violation(Kind.STUCK, key, "no " + refused + " is answered: " + story));
+            }
+        }
     }
 
     /** A store's owner record, inheritance included. */
-    record Claim(PartitionId partition, Role role, long epoch) {}
+    record Claim(PartitionId partition, Role role, long epoch) {
+
+        private boolean isAt(Home home) {
+            return partition.equals(home.partition()) && epoch == home.epoch();
+        }
+
+        private boolean isUnfinished() {
+            return role == Role.FROZEN || role == Role.SHADOW || role == Role.PREPARED;
+        }
+    }
 }

@@ -26,7 +26,7 @@ final class HistoryCheck {
                     Optional.ofNullable(state.items().get(key)).flatMap(FinalState.Item::value);
             violations.addAll(new KeyCheck(key, operations, stored, stalenessBound).run());
         });
-        violations.addAll(OwnerCheck.of(state));
+        violations.addAll(state.violations());
         return violations;
     }
 }

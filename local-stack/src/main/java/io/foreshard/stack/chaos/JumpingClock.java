@@ -1,7 +1,7 @@
 package io.foreshard.stack.chaos;
 
 import io.foreshard.runtime.DaemonThreads;
-import java.io.IOException;
+import io.foreshard.servers.Disk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,21 +33,14 @@ final class JumpingClock implements InstantSource {
 
     /** Lets the clocks that read this file jump. */
     static void jump(Path file, Duration offset) {
-        try {
-            Path next = file.resolveSibling(file.getFileName() + ".next");
-            Files.writeString(next, Long.toString(offset.toMillis()));
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot write " + file + ": " + e.getMessage(), e);
-        }
+        Path next = file.resolveSibling(file.getFileName() + ".next");
+        Disk.attempt("write " + next, () -> Files.writeString(next, Long.toString(offset.toMillis())));
+        Disk.attempt("write " + file, () -> Files.move(next, file, StandardCopyOption.ATOMIC_MOVE));
     }
 
     private void read() {
-        try {
-            offsetMillis = Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot read " + file + ": " + e.getMessage(), e);
-        }
+        String text = Files.exists(file) ? Disk.attempt("read " + file, () -> Files.readString(file)) : "0";
+        offsetMillis = Long.parseLong(text);
     }
 
     @Override

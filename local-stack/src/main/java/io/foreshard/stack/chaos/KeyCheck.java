@@ -128,16 +128,12 @@ final class KeyCheck {
     private void countIsRight(long count) {
         for (Operation operation : operations) {
             if (operation.isAcknowledged() && operation.version() > count) {
-                violations.add(new Violation(
-                        Violation.Kind.LOST, key, "at the end there are " + count + ", and there was " + operation));
+                add(Violation.Kind.LOST, "at the end there are " + count + ", and there was " + operation);
             }
         }
         long sent = writes(Result.OK).size() + (long) writes(Result.UNKNOWN).size();
         if (count > sent) {
-            violations.add(new Violation(
-                    Violation.Kind.DOUBLED,
-                    key,
-                    "at the end there are " + count + ", and at most " + sent + " were sent"));
+            add(Violation.Kind.DOUBLED, "at the end there are " + count + ", and at most " + sent + " were sent");
         }
     }
 
@@ -148,16 +144,14 @@ final class KeyCheck {
         writes(Result.UNKNOWN).forEach(write -> sent.add(write.value()));
         for (String token : tokens) {
             if (places.putIfAbsent(token, places.size() + 1) != null || !sent.contains(token)) {
-                violations.add(new Violation(
-                        Violation.Kind.DOUBLED, key, "token '" + token + "' is there twice, or was refused"));
+                add(Violation.Kind.DOUBLED, "token '" + token + "' is there twice, or was refused");
             }
         }
         for (Operation operation : operations) {
             boolean shows = operation.isAcknowledged() && operation.version() > 0 && operation.kind() != Kind.FINAL;
             Integer place = places.get(operation.value());
             if (shows && (place == null || place != operation.version())) {
-                violations.add(new Violation(
-                        Violation.Kind.LOST, key, "not in its place at the end (" + place + "): " + operation));
+                add(Violation.Kind.LOST, "not in its place at the end (" + place + "): " + operation);
             }
         }
     }
@@ -175,6 +169,10 @@ final class KeyCheck {
     }
 
     private void add(Violation.Kind kind, String what, Operation first, Operation second) {
-        violations.add(new Violation(kind, key, what + ": " + first + ", then " + second));
+        add(kind, what + ": " + first + ", then " + second);
+    }
+
+    private void add(Violation.Kind kind, String story) {
+        violations.add(new Violation(kind, key, story));
     }
 }

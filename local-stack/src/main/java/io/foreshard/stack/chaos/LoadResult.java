@@ -15,9 +15,12 @@ import java.util.stream.Collectors;
  *
  * @param history as it was read back from its file
  */
-public record LoadResult(List<Operation> history, MigrationOutcomes.Counts migrations, List<Violation> violations) {
+public record LoadResult(List<Operation> history, Counts migrations, List<Violation> violations) {
 
     private static final int MAX_STORIES = 50;
+
+    /** How many migrations ended how. */
+    public record Counts(long committed, long aborted, long refused) {}
 
     public LoadResult {
         history = List.copyOf(history);

@@ -10,7 +10,9 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -18,12 +20,17 @@ import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.SchemaPublisher;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.stack.chaos.LoadResult.Counts;
+import io.foreshard.stack.demo.TopicTail;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -32,7 +39,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Asks for migrations of what is being written, all the time, as the planner would: most of them confident, some on probation.
- * A request that etcd or Kafka does not take is left out. One thread of its own.
+ * A request that etcd or Kafka does not take is left out. Follows what becomes of each migration. Threads of its own.
  */
 final class MigrationPressure implements AutoCloseable {
 
@@ -50,6 +57,11 @@ final class MigrationPressure implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
     private final Thread thread = DaemonThreads.of("chaos-migrations", this::run);
+    private final TopicTail<MigrationEvent> events;
+
+    /** Ids of the migrations that have been in each state: an event may come twice. */
+    private final Map<MigrationState, Set<String>> reached = new EnumMap<>(MigrationState.class);
+
     private final long seed;
     private long asked;
     private volatile boolean stopped;
@@ -68,6 +80,7 @@ final class MigrationPressure implements AutoCloseable {
         this.map = new ShardMap(etcd);
         this.producer = new KafkaProducer<>(
                 ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer());
+        this.events = new TopicTail<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class, this::onEvent);
     }
 
     void start() {
@@ -126,6 +139,21 @@ final class MigrationPressure implements AutoCloseable {
         return others.get(random.nextInt(others.size()));
     }
 
+    private synchronized void onEvent(MigrationEvent event) {
+        reached(event.getState()).add(event.getMigrationId());
+    }
+
+    synchronized Counts counts() {
+        return new Counts(
+                reached(MigrationState.COMMITTED).size(),
+                reached(MigrationState.ABORTED).size(),
+                reached(MigrationState.REFUSED).size());
+    }
+
+    private Set<String> reached(MigrationState state) {
+        return reached.computeIfAbsent(state, first -> new HashSet<>());
+    }
+
     void stop() throws InterruptedException {
         stopped = true;
         thread.join(TIMEOUT.toMillis());
@@ -136,5 +164,6 @@ final class MigrationPressure implements AutoCloseable {
         stopped = true;
         producer.close(Duration.ofSeconds(2));
         etcd.close();
+        events.close();
     }
 }

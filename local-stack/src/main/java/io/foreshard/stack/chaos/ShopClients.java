@@ -3,20 +3,18 @@ package io.foreshard.stack.chaos;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Tasks;
 import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.shop.ShopCustomer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -24,7 +22,7 @@ import java.util.stream.IntStream;
 final class ShopClients implements AutoCloseable {
 
     private static final int CUSTOMERS = 8;
-    private static final int END_SECONDS = 60;
+    private static final Duration END_TIMEOUT = Duration.ofMinutes(1);
 
     /** Longer than any deadline and any backoff. */
     private static final long PATIENCE_MILLIS = 30_000;
@@ -32,7 +30,8 @@ final class ShopClients implements AutoCloseable {
     private final LocalStack stack;
     private final List<ForeshardDataSource> dataSources;
     private final List<Shopper> shoppers = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("chaos-shopper"));
+    private final Tasks threads = new Tasks("chaos-shopper", CUSTOMERS);
+    private volatile boolean stopped;
 
     /** The customers buy in one region each. */
     ShopClients(LocalStack stack, long seed) {
@@ -59,15 +58,18 @@ final class ShopClients implements AutoCloseable {
     }
 
     void start() {
-        shoppers.forEach(threads::execute);
+        shoppers.forEach(shopper -> threads.start(() -> work(shopper)));
+    }
+
+    private void work(Shopper shopper) throws InterruptedException {
+        while (!stopped) {
+            shopper.buyAndPause();
+        }
     }
 
     void stop() throws InterruptedException {
-        shoppers.forEach(Shopper::stop);
-        threads.shutdown();
-        if (!threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("a shopper does not end within " + END_SECONDS + " s");
-        }
+        stopped = true;
+        threads.awaitAll(END_TIMEOUT);
     }
 
     long purchases() {
@@ -88,14 +90,14 @@ final class ShopClients implements AutoCloseable {
                 violations.addAll(shopper.violations());
             }
         }
-        violations.addAll(OwnerCheck.of(new FinalState(found, List.of())));
+        violations.addAll(new FinalState(found, List.of()).violations());
         return violations;
     }
 
     @Override
     public void close() {
-        shoppers.forEach(Shopper::stop);
-        threads.shutdownNow();
+        stopped = true;
+        threads.close();
         dataSources.forEach(ForeshardDataSource::close);
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * The only one who writes for a customer, and so knows how many orders there must be. Looks at all of them before each purchase. One thread at a time.
  */
-final class Shopper implements Runnable {
+final class Shopper {
 
     private static final int FAILED_MILLIS = 100;
     private static final int THINK_MILLIS = 30;
@@ -26,22 +26,14 @@ final class Shopper implements Runnable {
     private long unknown;
 
     private final Map<Kind, Violation> violations = new LinkedHashMap<>();
-    private volatile boolean stopped;
 
     Shopper(ShopCustomer customer, Random random) {
         this.customer = customer;
         this.random = random;
     }
 
-    @Override
-    public void run() {
-        try {
-            while (!stopped) {
-                TimeUnit.MILLISECONDS.sleep(buys() ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    void buyAndPause() throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(buys() ? random.nextInt(2 * THINK_MILLIS) : FAILED_MILLIS);
     }
 
     /** Whether a purchase was acknowledged. */
@@ -82,10 +74,6 @@ final class Shopper implements Runnable {
             TimeUnit.MILLISECONDS.sleep(FAILED_MILLIS);
         }
         return true;
-    }
-
-    void stop() {
-        stopped = true;
     }
 
     ItemId item() {
