@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Starts the supervisor as a process of its own that outlives this one, and shows its progress until it is ready. */
 final class Detached {
@@ -48,13 +49,10 @@ final class Detached {
 
     /** This process's own command, in a session of its own: a closed terminal does not end it. */
     private static List<String> command(List<String> arguments) {
-        List<String> command =
-                new ArrayList<>(List.of("setsid", JavaProgram.path().toString()));
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", JavaProgram.classPath(), StackCommand.class.getName()));
-        arguments.stream()
-                .map(argument -> argument.equals("--detach") ? UpCommand.DETACHED : argument)
-                .forEach(command::add);
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        Stream<String> words = arguments.stream().map(word -> word.equals("--detach") ? UpCommand.DETACHED : word);
+        List<String> command = new ArrayList<>(List.of("setsid"));
+        command.addAll(JavaProgram.command(options, StackCommand.class, words.toArray()));
         return command;
     }
 
@@ -71,7 +69,7 @@ final class Detached {
                             found.supervisor().pid() == supervisor.pid() && found.phase() == StackState.Phase.RUNNING)
                     .isPresent()) {
                 show(log, shown);
-                System.out.println(StatusTable.of(state.get()));
+                System.out.println(StatusText.table(state.get()));
                 System.out.println("Running. Stop it with: scripts/stack down");
                 return 0;
             }

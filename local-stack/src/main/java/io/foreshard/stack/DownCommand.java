@@ -1,26 +1,21 @@
 package io.foreshard.stack;
 
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code scripts/stack down}. */
 @Command(
         name = "down",
         mixinStandardHelpOptions = true,
         description = "Stops the stack, including processes that a killed supervisor left running. The data stays.")
-final class DownCommand implements Callable<Integer> {
-
-    @Mixin
-    private RunFolderOption runFolder = new RunFolderOption();
+final class DownCommand extends FolderCommand {
 
     @Override
     public Integer call() {
-        StackStateFile file = new StackStateFile(runFolder.folder());
+        StackStateFile file = new StackStateFile(folder());
         Optional<StackState> state = file.read();
         if (state.isEmpty()) {
-            System.out.println("No stack in " + runFolder.folder());
+            System.out.println("No stack in " + folder());
             return 0;
         }
         int killed = StackCleanup.stop(state.get());

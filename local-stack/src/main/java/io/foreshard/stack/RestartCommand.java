@@ -7,9 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code scripts/stack restart}. */
@@ -18,13 +16,10 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = "Restarts components of a running stack, whether they run or have ended, with the same ports "
                 + "and data.")
-final class RestartCommand implements Callable<Integer> {
+final class RestartCommand extends FolderCommand {
 
     /** A start that gets healthy at the last moment is still waited for. */
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
-
-    @Mixin
-    private RunFolderOption runFolder = new RunFolderOption();
 
     @Parameters(
             paramLabel = "COMPONENT",
@@ -34,11 +29,9 @@ final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        StackState state = new StackStateFile(runFolder.folder())
-                .read()
-                .filter(StackState::isSupervised)
-                .orElseThrow(() -> new StackException(
-                        "no stack runs in " + runFolder.folder() + "; start one with: scripts/stack up"));
+        StackState state = state().filter(StackState::isSupervised)
+                .orElseThrow(() ->
+                        new StackException("no stack runs in " + folder() + "; start one with: scripts/stack up"));
         for (String component : components) {
             restart(state.control(), component);
             System.out.println(component + " runs again");

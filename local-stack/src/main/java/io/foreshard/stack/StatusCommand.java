@@ -1,10 +1,8 @@
 package io.foreshard.stack;
 
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code scripts/stack status}. */
@@ -12,13 +10,10 @@ import picocli.CommandLine.Option;
         name = "status",
         mixinStandardHelpOptions = true,
         description = "Shows the components and their addresses; exits with 0 if the stack runs and 3 if not.")
-final class StatusCommand implements Callable<Integer> {
+final class StatusCommand extends FolderCommand {
 
     private static final int NOT_RUNNING = 3;
     private static final String NO_STACK = "{\"phase\":\"NONE\",\"components\":[]}";
-
-    @Mixin
-    private RunFolderOption runFolder = new RunFolderOption();
 
     @ArgGroup
     private Form form = new Form();
@@ -37,29 +32,22 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Optional<StackState> state = new StackStateFile(runFolder.folder()).read();
+        Optional<StackState> state = state();
         boolean running = state.filter(StackState::isRunning).isPresent();
-        if (form.shell) {
-            return running ? print(StatusShell.of(state.orElseThrow())) : notRunning(state);
+        if (form.shell && !running) {
+            // On standard error: standard output is for a shell to evaluate.
+            String what = state.map(StatusText::phase).orElse("there is none");
+            System.err.println("No stack runs in " + folder() + " (" + what + "); start one with: scripts/stack up");
+        } else {
+            System.out.println(state.map(this::text).orElse(form.json ? NO_STACK : "No stack in " + folder()));
         }
-        if (state.isEmpty()) {
-            System.out.println(form.json ? NO_STACK : "No stack in " + runFolder.folder());
-            return NOT_RUNNING;
-        }
-        print(form.json ? StackStateFile.toStatusJson(state.get()) : StatusTable.of(state.get()));
         return running ? 0 : NOT_RUNNING;
     }
 
-    private static int print(String text) {
-        System.out.println(text);
-        return 0;
-    }
-
-    /** On standard error: standard output is for a shell to evaluate. */
-    private int notRunning(Optional<StackState> state) {
-        String what = state.map(StatusTable::phase).orElse("there is none");
-        System.err.println(
-                "No stack runs in " + runFolder.folder() + " (" + what + "); start one with: scripts/stack up");
-        return NOT_RUNNING;
+    private String text(StackState state) {
+        if (form.json) {
+            return StackStateFile.toStatusJson(state);
+        }
+        return form.shell ? StatusText.shell(state) : StatusText.table(state);
     }
 }

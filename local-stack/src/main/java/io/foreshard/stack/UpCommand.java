@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,13 +19,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = "Starts the stack and stays in the foreground until Ctrl-C, or leaves it running with --detach.")
-final class UpCommand implements Callable<Integer> {
+final class UpCommand extends FolderCommand {
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
-
-    @Mixin
-    private RunFolderOption runFolder = new RunFolderOption();
 
     @Option(
             names = "--regions",
@@ -79,13 +75,12 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (detach) {
             return Detached.start(
-                    runFolder.folder(),
-                    spec.root().commandLine().getParseResult().originalArgs());
+                    folder(), spec.root().commandLine().getParseResult().originalArgs());
         }
         Progress progress = new TerminalProgress(System.out);
         try (LocalStack stack = LocalStack.start(options(), progress)) {
             if (!detached) {
-                System.out.println(StatusTable.of(stack.state()));
+                System.out.println(StatusText.table(stack.state()));
                 System.out.println("Running. Stop it with Ctrl-C, or from elsewhere with: scripts/stack down");
             }
             new CountDownLatch(1).await();
@@ -95,7 +90,7 @@ final class UpCommand implements Callable<Integer> {
 
     private StackOptions options() {
         List<Region> all = regions.stream().map(Region::new).toList();
-        return StackOptions.defaults(runFolder.folder()).with(stack -> {
+        return StackOptions.defaults(folder()).with(stack -> {
             stack.regions = all;
             stack.roundTrips = RegionDistances.between(all, roundTrips.given());
             stack.store = store;

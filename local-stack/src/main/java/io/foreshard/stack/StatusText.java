@@ -5,12 +5,41 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A state as shell variables, to be taken over with {@code eval}. */
-final class StatusShell {
+/** A state as text. */
+final class StatusText {
 
-    private StatusShell() {}
+    private static final String ROW = "%-26s %-13s %-8s %-8s %s%n";
 
-    static String of(StackState state) {
+    private StatusText() {}
+
+    /** As a table for people. */
+    static String table(StackState state) {
+        StringBuilder table = new StringBuilder();
+        table.append("Stack in %s: %s%n%n".formatted(state.runFolder(), phase(state)));
+        table.append(ROW.formatted("component", "region", "process", "state", "address"));
+        for (ComponentRecord component : state.components()) {
+            ProcessIdentity process = component.process();
+            String life = process.isAlive() ? "alive" : "ended";
+            table.append(ROW.formatted(component.name(), component.region(), process.pid(), life, component.uri()));
+        }
+        table.append(String.format(Locale.ROOT, "%nConfiguration: %s", state.configuration()));
+        if (!state.message().isEmpty()) {
+            table.append(String.format(Locale.ROOT, "%n%s", state.message()));
+        }
+        return table.toString();
+    }
+
+    static String phase(StackState state) {
+        boolean lost = !state.isSupervised()
+                && state.phase() != StackState.Phase.STOPPED
+                && state.phase() != StackState.Phase.FAILED;
+        return lost
+                ? "has no supervisor any more; clean up with: scripts/stack down"
+                : state.phase().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** As shell variables, to be taken over with {@code eval}. */
+    static String shell(StackState state) {
         Map<String, String> variables = new TreeMap<>();
         variables.put("CONFIG", state.configuration());
         variables.put("RUN_FOLDER", state.runFolder());

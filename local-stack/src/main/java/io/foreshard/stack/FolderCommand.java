@@ -1,10 +1,12 @@
 package io.foreshard.stack;
 
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
-/** The option that all commands share. */
-final class RunFolderOption {
+/** A subcommand of {@code scripts/stack}: each is about the stack in one run folder. */
+abstract class FolderCommand implements Callable<Integer> {
 
     @Option(
             names = "--run-folder",
@@ -12,7 +14,11 @@ final class RunFolderOption {
             description = "Where the stack keeps everything it writes (default: run/stack in the project).")
     private Path folder = Path.of(System.getProperty("foreshard.runFolder", "run/stack"));
 
-    Path folder() {
+    final Path folder() {
         return RunFolder.reachable(folder);
+    }
+
+    final Optional<StackState> state() {
+        return new StackStateFile(folder()).read();
     }
 }
