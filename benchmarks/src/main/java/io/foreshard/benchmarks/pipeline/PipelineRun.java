@@ -2,6 +2,9 @@ package io.foreshard.benchmarks.pipeline;
 
 import io.foreshard.benchmarks.measure.CompilerActivity;
 import io.foreshard.benchmarks.measure.Speed;
+import io.foreshard.benchmarks.measure.Stopwatch;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.report.ProgressLog;
 import java.nio.file.Files;
@@ -17,6 +20,9 @@ import org.apache.flink.runtime.checkpoint.CompletedCheckpointStats;
 /** Warms up, measures ceiling and analyzer at full speed, and what the plan compares them with. For one thread. */
 final class PipelineRun {
 
+    private static final String SOURCE = "Source: access-logs";
+    private static final int SECONDS_BETWEEN_REPORTS = 10;
+
     /** Accesses that both jobs are warmed up with in one round at most. */
     private static final long MAX_WARM_UP = 2_400_000;
 
@@ -30,29 +36,41 @@ final class PipelineRun {
 
     private static final int MAX_WARM_UPS = 16;
 
+    private static final int MIN_ROUNDS = 5;
+
+    /** A collection takes a tenth of a second, and hits the two ways at random: short runs are repeated more often. */
+    private static final double MIN_SECONDS = 10;
+
     private final PipelinePlan plan;
     private final Cluster cluster;
     private final ProgressLog progress;
-    private final FullSpeed fullSpeed;
     private final Map<String, Object> backlog = new LinkedHashMap<>();
 
     /** The end of the last window of all accesses at full speed: the clock's last full hour. */
     private final Instant end = Instant.now().truncatedTo(ChronoUnit.HOURS);
 
+    /** Accesses of the jobs that have ended. */
+    private long takenBefore;
+
+    /** Accesses that stand in a topic, to be taken by both jobs as often as wanted. */
+    private record Load(Topics topics, long events) {}
+
+    /** All runs of one way, and of another. */
+    private record Comparison(Speed one, Speed other) {}
+
     PipelineRun(PipelinePlan plan, Cluster cluster, ProgressLog progress) {
         this.plan = plan;
         this.cluster = cluster;
         this.progress = progress;
-        this.fullSpeed = new FullSpeed(plan, cluster, progress, end.toEpochMilli());
     }
 
     Map<String, Object> measure(String bootstrapServers) throws Exception {
         try (Topics warm = new Topics(bootstrapServers, "warm.");
                 Topics topics = new Topics(bootstrapServers, "run.");
                 Topics paced = new Topics(bootstrapServers, "paced.")) {
-            FullSpeed.Load warming = fullSpeed.write(warm, warmUpShape());
-            warmUp(() -> fullSpeed.ceiling(warming), () -> fullSpeed.analyze(warming, (job, checkpoint) -> {}));
-            FullSpeed.Load load = fullSpeed.write(topics, plan.shape());
+            Load warming = write(warm, warmUpShape());
+            warmUp(() -> ceiling(warming), () -> analyze(warming, false));
+            Load load = write(topics, plan.shape());
             double full = backlog(load).eventsPerSecond();
             if (plan.parallelism() > 1) {
                 speedup(load);
@@ -93,13 +111,12 @@ final class PipelineRun {
     }
 
     /** Ceiling and analyzer, and both again, alternating, if that does not take long: the compiler and others on the machine disturb each round in its way. */
-    private Speed backlog(FullSpeed.Load load) throws Exception {
+    private Speed backlog(Load load) throws Exception {
         progress.log("backlog: ceiling and analyzer");
-        Speed ceiling = fullSpeed.ceiling(load);
-        Speed analyzer = fullSpeed.analyze(load, (job, checkpoint) -> count(job, checkpoint, load.topics()));
+        Speed ceiling = ceiling(load);
+        Speed analyzer = analyze(load, true);
         if (load.events() <= MAX_REPEATED) {
-            Comparison more = Comparison.of(
-                    () -> fullSpeed.ceiling(load), () -> fullSpeed.analyze(load, (job, checkpoint) -> {}));
+            Comparison more = alternate(() -> ceiling(load), () -> analyze(load, false));
             ceiling = ceiling.plus(more.one());
             analyzer = analyzer.plus(more.other());
         }
@@ -112,6 +129,19 @@ final class PipelineRun {
         backlog.put("ratio", ratio);
         backlog.put("events_per_s", analyzer.eventsPerSecond());
         return analyzer;
+    }
+
+    /** So that warm-up and disturbances affect both ways. */
+    private static Comparison alternate(Callable<Speed> one, Callable<Speed> other) throws Exception {
+        Speed ones = one.call();
+        Speed others = other.call();
+        for (int round = 1;
+                round < MIN_ROUNDS || Math.min(ones.wallSeconds(), others.wallSeconds()) < MIN_SECONDS;
+                round++) {
+            ones = ones.plus(one.call());
+            others = others.plus(other.call());
+        }
+        return new Comparison(ones, others);
     }
 
     private Map<String, Object> planned() {
@@ -137,13 +167,13 @@ final class PipelineRun {
         backlog.put("dead_letters", topics.records(Topic.DEAD_LETTERS));
     }
 
-    private void speedup(FullSpeed.Load load) throws Exception {
+    private void speedup(Load load) throws Exception {
         int many = plan.parallelism();
-        Callable<Speed> alone = () -> fullSpeed.running(load, 1);
-        Callable<Speed> together = () -> fullSpeed.running(load, many);
+        Callable<Speed> alone = () -> running(load, 1);
+        Callable<Speed> together = () -> running(load, many);
         warmUp(alone, together);
         progress.log("one instance and " + many + ", alternating");
-        Comparison speeds = Comparison.of(alone, together);
+        Comparison speeds = alternate(alone, together);
         double speedup = speeds.other().eventsPerSecond() / speeds.one().eventsPerSecond();
         progress.log(
                 "%d instances are %.2f times as fast as one; %.2f processors in use, and %.2f",
@@ -155,6 +185,76 @@ final class PipelineRun {
         backlog.put("cores_" + many, speeds.other().cores());
         backlog.put("events_per_cpu_s_1", speeds.one().eventsPerCpuSecond());
         backlog.put("events_per_cpu_s_" + many, speeds.other().eventsPerCpuSecond());
+    }
+
+    /** Writes the accesses, and one to each Kafka partition that ends the last window. */
+    private Load write(Topics topics, LoadShape shape) throws Exception {
+        progress.log("writing %,d accesses", shape.events());
+        AccessLoad load = new AccessLoad(shape, end.toEpochMilli() - shape.lastingMillis(), plan.seed());
+        while (load.hasNext()) {
+            topics.send(load.next());
+        }
+        long lateness = configuration(topics, 1).analyzer().lateness().toMillis();
+        topics.sendToAll(load.access(-1, load.endMillis() + lateness + 1, AccessLoad.REGIONS.get(0)));
+        topics.flush();
+        return new Load(topics, shape.events());
+    }
+
+    private ForeshardConfiguration configuration(Topics topics, int parallelism) {
+        return topics.configuration(parallelism, TimeScale.REAL, plan.settings());
+    }
+
+    private Speed ceiling(Load load) throws Exception {
+        Stopwatch watch = new Stopwatch();
+        JobID job = cluster.submit(PipelineJobs.CEILING, configuration(load.topics(), plan.parallelism()));
+        cluster.await(job, () -> taken(job, SOURCE, "numRecordsIn") >= load.events());
+        Speed speed = watch.after(load.events());
+        cancel(job, load);
+        return speed;
+    }
+
+    /** @param reported whether the job's counts go into the report */
+    private Speed analyze(Load load, boolean reported) throws Exception {
+        Stopwatch watch = new Stopwatch();
+        JobID job = cluster.submit(PipelineJobs.ANALYZER, configuration(load.topics(), plan.parallelism()));
+        awaitEnd(job);
+        Speed speed = watch.after(load.events());
+        CompletedCheckpointStats checkpoint = cluster.checkpoint(job);
+        if (reported) {
+            count(job, checkpoint, load.topics());
+        }
+        cancel(job, load);
+        return speed;
+    }
+
+    /** From the first access on: a job runs for months, and starts once. Ends with the job. */
+    private Speed running(Load load, int parallelism) throws Exception {
+        JobID job = cluster.submit(PipelineJobs.ANALYZER, configuration(load.topics(), parallelism));
+        cluster.await(job, () -> taken(job, SOURCE, "numRecordsIn") > 0);
+        long before = taken(job, SOURCE, "numRecordsIn");
+        Stopwatch watch = new Stopwatch();
+        awaitEnd(job);
+        Speed speed = watch.after(load.events() - before);
+        cancel(job, load);
+        return speed;
+    }
+
+    private void cancel(JobID job, Load load) throws Exception {
+        cluster.cancel(job);
+        takenBefore += load.events();
+    }
+
+    private void awaitEnd(JobID job) throws Exception {
+        cluster.await(job, () -> {
+            taken(job, JobMetrics.ANALYSIS, "accesses");
+            return JobMetrics.watermark(job) >= end.toEpochMilli() - 1;
+        });
+    }
+
+    private long taken(JobID job, String operator, String counter) {
+        long count = JobMetrics.count(job, operator, counter);
+        progress.logEvery(SECONDS_BETWEEN_REPORTS, () -> String.format("  %,d accesses taken", takenBefore + count));
+        return count;
     }
 
     private static long peakResidentBytes() throws Exception {
