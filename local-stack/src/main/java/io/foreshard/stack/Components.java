@@ -5,6 +5,7 @@ import io.foreshard.servers.Disk;
 import io.foreshard.servers.EtcdMember;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.HealthCheck;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaSecurity;
 import io.foreshard.servers.KafkaServer;
@@ -139,7 +140,7 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         int port = plan.proxyControlPort;
         JvmProgram program =
                 JvmProgram.of(LatencyProxyProcess.class, "192m", "--links=" + links, "--control-port=" + port);
-        return new JvmServer("proxy", plan.runFolder, program, Readiness.http(port, "/links"), port)
+        return new JvmServer("proxy", plan.runFolder, program, HealthChecks.http(port, "/links"), port)
                 .asComponent("proxy", "", Map.of("control", port))
                 .withUri("http://127.0.0.1:" + port + "/links");
     }
@@ -165,7 +166,7 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         String name = "executor-" + number;
         Map<String, String> environment = Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port));
         JvmProgram program = service(EXECUTOR, environment, "--id", name, "--region", controlPlane());
-        return new JvmServer(name, plan.runFolder, program, Readiness.http(port, "/health"), port)
+        return new JvmServer(name, plan.runFolder, program, HealthChecks.http(port, "/health"), port)
                 .asComponent("executor", controlPlane(), Map.of("http", port));
     }
 
@@ -174,7 +175,7 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         int port = region.sidecarPort();
         int metrics = region.sidecarMetricsPort();
         JvmProgram program = service(plan.options.sidecarProgram, Map.of(), "--region", name);
-        return new JvmServer("sidecar " + name, plan.runFolder, program, Readiness.ping(port), port, metrics)
+        return new JvmServer("sidecar " + name, plan.runFolder, program, HealthChecks.redis(port, ""), port, metrics)
                 .asComponent("sidecar", name, Map.of("metrics", metrics))
                 .withUri("redis://127.0.0.1:" + port);
     }

@@ -1,6 +1,7 @@
 package io.foreshard.stack;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.apache.flink.configuration.Configuration;
@@ -26,6 +27,10 @@ public final class EmbeddedFlink implements Callable<Integer> {
     private static final int SLOTS = 4;
     private static final String LOOPBACK = "127.0.0.1";
 
+    /** Flink's own ten seconds are too few while a dozen other processes start. */
+    private static final Map<String, String> SETTINGS =
+            Map.of("pekko.ask.timeout", "1 min", "taskmanager.memory.managed.size", "64mb");
+
     @Option(names = "--config", required = true, description = "foreshard.yaml")
     private Path configuration = Path.of("foreshard.yaml");
 
@@ -43,7 +48,7 @@ public final class EmbeddedFlink implements Callable<Integer> {
     public Integer call() throws Exception {
         CountDownLatch stop = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(stop::countDown, "stop"));
-        try (MiniCluster cluster = new MiniCluster(clusterConfiguration())) {
+        try (MiniCluster cluster = miniCluster(state, port, SLOTS, SETTINGS)) {
             cluster.start();
             JobEnvironment.sendJobsTo(port);
             submitAll();
@@ -52,26 +57,21 @@ public final class EmbeddedFlink implements Callable<Integer> {
         return 0;
     }
 
-    private MiniClusterConfiguration clusterConfiguration() {
-        Configuration flink = settings(state, port);
-        // Flink's own ten seconds are too few while a dozen other processes start.
-        flink.setString("pekko.ask.timeout", "1 min");
-        flink.setString("taskmanager.memory.managed.size", "64mb");
-        return new MiniClusterConfiguration.Builder()
-                .setConfiguration(flink)
-                .setNumTaskManagers(1)
-                .setNumSlotsPerTaskManager(SLOTS)
-                .build();
-    }
-
     /**
-     * What every MiniCluster of this project has in common: it listens on loopback only.
+     * One that listens on loopback only, and is not started yet.
      *
      * @param state folder of checkpoints and temporary files
      * @param port of the web page, 0 for any
+     * @param further settings of Flink
      */
-    public static Configuration settings(Path state, int port) {
-        return Configuration.fromMap(FlinkSettings.common(state, port));
+    public static MiniCluster miniCluster(Path state, int port, int slots, Map<String, String> further) {
+        Map<String, String> settings = FlinkSettings.common(state, port);
+        settings.putAll(further);
+        return new MiniCluster(new MiniClusterConfiguration.Builder()
+                .setConfiguration(Configuration.fromMap(settings))
+                .setNumTaskManagers(1)
+                .setNumSlotsPerTaskManager(slots)
+                .build());
     }
 
     /** In a thread of its own: a job that finds itself at the bottom of the main thread ends the process. */

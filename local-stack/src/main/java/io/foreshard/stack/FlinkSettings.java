@@ -31,7 +31,7 @@ final class FlinkSettings {
         return Configuration.fromMap(settings);
     }
 
-    /** Of every cluster; as {@link EmbeddedFlink#settings}. */
+    /** Of every cluster; the parameters are those of {@link EmbeddedFlink#miniCluster}. */
     static Map<String, String> common(Path state, int port) {
         Map<String, String> settings = new TreeMap<>();
         settings.put("jobmanager.bind-host", LOOPBACK); // also of the BLOB server

@@ -29,8 +29,7 @@ record JvmProgram(
     }
 
     ChildProcess.Spec spec(String name, Path runFolder) {
-        List<String> command = new ArrayList<>(List.of(
-                JavaProgram.path().toString(),
+        List<String> jvm = new ArrayList<>(List.of(
                 "-XX:+UseSerialGC",
                 // A dozen JVMs start together: the optimizing compiler would take what they need.
                 "-XX:TieredStopAtLevel=1",
@@ -38,9 +37,8 @@ record JvmProgram(
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + runFolder.resolve("log4j2.xml").toUri()));
-        command.addAll(options);
-        command.addAll(List.of("-cp", classPath.get(), mainClass));
-        command.addAll(arguments);
+        jvm.addAll(options);
+        List<String> command = JavaProgram.command(jvm, classPath.get(), mainClass, arguments);
         return ChildProcess.Spec.of(name, command, runFolder, RunFolder.log(runFolder, name))
                 .withEnvironment(environment);
     }

@@ -3,6 +3,7 @@ package io.foreshard.stack;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.servers.Disk;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.LogTail;
 import java.nio.file.Path;
@@ -146,7 +147,7 @@ public final class LocalStack implements AutoCloseable {
     public void restartUntilReady(String name) throws InterruptedException {
         restart(name);
         int port = component(name).describe().ports().values().iterator().next();
-        Readiness.http(port, "/ready").poll(READY_TIMEOUT).ifPresent(failure -> {
+        HealthChecks.http(port, "/ready").poll(READY_TIMEOUT).ifPresent(failure -> {
             throw new StackException(name + " was not ready within " + READY_TIMEOUT.toSeconds() + " s");
         });
     }
@@ -158,7 +159,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** As {@code foreshard init}. */
     public void initialize() {
-        Initialization.run(installed, configurationFile());
+        installed.initialize(configurationFile());
     }
 
     /** As {@code flink stop} for both jobs; their savepoints by main class. */

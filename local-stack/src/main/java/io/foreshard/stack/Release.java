@@ -1,14 +1,21 @@
 package io.foreshard.stack;
 
+import io.foreshard.cli.Foreshard;
 import io.foreshard.servers.Disk;
 import io.foreshard.servers.JavaProgram;
+import io.foreshard.servers.Programs;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The programs of one release: a checkout with what its build left there. Immutable.
@@ -19,6 +26,9 @@ public record Release(Path project, String command) {
 
     /** The one that this process belongs to. */
     public static final Release CURRENT = new Release(location(), "io.foreshard.cli.Foreshard");
+
+    /** On a machine that is busy with starting all the rest, a server may not answer in time. */
+    private static final int INIT_ATTEMPTS = 5;
 
     private static final String BUILD = "build it with: ./mvnw -pl local-stack -am -DskipTests package";
     private static final String JOBS_JAR = "foreshard-flink-jobs-*-all.jar";
@@ -58,6 +68,38 @@ public record Release(Path project, String command) {
         return classPathOf(project.resolve("migration-executor"))
                 + File.pathSeparator
                 + classPathOf(project.resolve("cache-sidecar"));
+    }
+
+    /**
+     * Runs {@code foreshard init}: topics, default rule, stores.
+     *
+     * @throws StackException that quotes what went wrong the last time
+     */
+    public void initialize(Path configuration) {
+        String failures = "";
+        for (int attempt = 1; attempt <= INIT_ATTEMPTS; attempt++) {
+            Programs.Result result = foreshard(configuration, "init");
+            if (result.exitCode() == 0) {
+                return;
+            }
+            failures = result.output()
+                    .lines()
+                    .filter(line -> !line.startsWith("ok "))
+                    .collect(Collectors.joining("\n"));
+        }
+        throw new StackException("the stack could not be initialized:\n" + failures);
+    }
+
+    /** Runs {@code foreshard WORDS}; that of another release in a process of its own. */
+    public Programs.Result foreshard(Path configuration, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.addAll(List.of("--config", configuration.toString()));
+        if (!equals(CURRENT)) {
+            return Programs.run(JavaProgram.command(List.of("-Xmx256m"), classPath(), command, arguments));
+        }
+        StringWriter out = new StringWriter();
+        int code = Foreshard.run(new PrintWriter(out), arguments.toArray(String[]::new));
+        return new Programs.Result(code, out.toString());
     }
 
     private static String classPathOf(Path module) {

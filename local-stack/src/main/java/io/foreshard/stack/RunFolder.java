@@ -2,7 +2,6 @@ package io.foreshard.stack;
 
 import io.foreshard.servers.Disk;
 import io.foreshard.servers.TemporaryFolder;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -81,15 +80,12 @@ final class RunFolder {
     }
 
     private static void requireSpace(Path folder) {
-        try {
-            long free = Files.getFileStore(folder).getUsableSpace();
-            if (free < MIN_FREE_BYTES) {
-                throw new StackException("only " + (free >> 20) + " MiB are free where " + folder
-                        + " lies; a stack needs " + (MIN_FREE_BYTES >> 20)
-                        + " MiB: free some, or choose another place with --run-folder");
-            }
-        } catch (IOException e) {
-            throw new StackException("cannot see how much space is free at " + folder + ": " + e.getMessage(), e);
+        long free = Disk.attempt(
+                "see how much space is free at " + folder,
+                () -> Files.getFileStore(folder).getUsableSpace());
+        if (free < MIN_FREE_BYTES) {
+            throw new StackException("only " + (free >> 20) + " MiB are free where " + folder + " lies; a stack needs "
+                    + (MIN_FREE_BYTES >> 20) + " MiB: free some, or choose another place with --run-folder");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.stack;
 
 import io.foreshard.servers.HealthCheck;
+import io.foreshard.servers.HealthChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,8 @@ record StandaloneFlink(StackPlan plan, Configuration settings, String classPath)
         String mainClass = "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint";
         JvmProgram program = program(JOB_MANAGER, mainClass, arguments, memory);
         Map<String, Integer> ports = Map.of("web", web, "rpc", rpc, "metrics", metrics);
-        return new JvmServer(JOB_MANAGER, plan.runFolder, program, Readiness.http(web, "/overview"), web, rpc, metrics)
+        return new JvmServer(
+                        JOB_MANAGER, plan.runFolder, program, HealthChecks.http(web, "/overview"), web, rpc, metrics)
                 .asComponent("flink", plan.options.controlPlane().name(), ports);
     }
 

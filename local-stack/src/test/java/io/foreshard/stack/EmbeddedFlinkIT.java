@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.runtime.minicluster.MiniCluster;
-import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,9 +31,7 @@ class EmbeddedFlinkIT {
     @SuppressWarnings("try") // closing may be interrupted: then the test has failed
     void allItsPortsAreOnLoopback() throws Exception {
         Set<String> before = listeningSockets();
-        try (MiniCluster cluster = new MiniCluster(new MiniClusterConfiguration.Builder()
-                .setConfiguration(EmbeddedFlink.settings(folder, 0))
-                .build())) {
+        try (MiniCluster cluster = EmbeddedFlink.miniCluster(folder, 0, 1, Map.of())) {
             cluster.start();
             Set<String> opened = listeningSockets();
             opened.removeAll(before);

@@ -12,6 +12,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ChildProcess;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.LogTail;
 import io.foreshard.servers.ServerException;
@@ -163,7 +164,7 @@ class StackIT {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             JvmProgram program = JvmProgram.of(StackIT.class, "64m");
-            Component component = new JvmServer("proxy", folder.path(), program, Readiness.http(port, "/"), port)
+            Component component = new JvmServer("proxy", folder.path(), program, HealthChecks.http(port, "/"), port)
                     .asComponent("proxy", "", Map.of());
             String message =
                     assertThrows(ServerException.class, component::start).getMessage();

@@ -1,15 +1,12 @@
 package io.foreshard.benchmarks.measure;
 
 import io.foreshard.servers.ChildProcess;
-import io.foreshard.servers.JavaProgram;
+import io.foreshard.servers.HealthCheck;
 import io.foreshard.servers.PortLease;
-import io.foreshard.stack.Readiness;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** A program of ours in a JVM of its own. For one thread. */
 public final class Program implements AutoCloseable {
@@ -28,16 +25,7 @@ public final class Program implements AutoCloseable {
                 .withEnvironment(environment));
     }
 
-    /** The command that runs a class of this class path. */
-    public static List<String> java(List<String> jvmOptions, Class<?> main, Object... arguments) {
-        List<String> command = new ArrayList<>(List.of(JavaProgram.path().toString()));
-        command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", JavaProgram.classPath(), main.getName()));
-        Stream.of(arguments).map(String::valueOf).forEach(command::add);
-        return command;
-    }
-
-    public void await(Readiness ready) throws InterruptedException {
+    public void await(HealthCheck ready) throws InterruptedException {
         ready.await(name, process, START_TIMEOUT);
     }
 

@@ -5,19 +5,20 @@ import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PartitionConfiguration.Kind;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.executor.MigrationExecutor;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
-import io.foreshard.stack.Initialization;
 import io.foreshard.stack.PrometheusText;
-import io.foreshard.stack.Readiness;
+import io.foreshard.stack.Release;
 import io.foreshard.stack.proxy.LatencyProxyProcess;
 import io.foreshard.stack.proxy.LinkSpec;
 import java.io.IOException;
@@ -74,14 +75,14 @@ final class Deployment {
         store(document, FAR, "us-east");
         document.write(file);
         this.configuration = document.toConfiguration(Map.of());
-        Initialization.run(file);
+        Release.CURRENT.initialize(file);
     }
 
     private void store(ConfigurationDocument document, PartitionId id, String region)
             throws IOException, InterruptedException {
         String path = "partitions." + id.name() + ".";
         document.set(path + "region", region).set(path + "host", "127.0.0.1");
-        if (plan.store == StoreChoice.POSTGRES) {
+        if (plan.store == Kind.POSTGRES) {
             PostgresServer server =
                     servers.opened(PostgresServer.start(folder.resolve(id.name()), PostgresOptions.durable()));
             document.set(path + "kind", "postgres")
@@ -107,10 +108,10 @@ final class Deployment {
         Path links = folder.resolve("way-to-" + store + ".json");
         new ObjectMapper().writeValue(links.toFile(), List.of(link));
         PortLease control = PortLease.take();
-        List<String> command =
-                Program.java(PROXY_JVM, LatencyProxyProcess.class, "--links", links, "--control-port", control.port());
+        List<String> command = JavaProgram.command(
+                PROXY_JVM, LatencyProxyProcess.class, "--links", links, "--control-port", control.port());
         Program proxy = servers.opened(new Program("way-to-" + store, command, Map.of(), control, folder));
-        proxy.await(Readiness.http(proxy.port(), "/links"));
+        proxy.await(HealthChecks.http(proxy.port(), "/links"));
         return port;
     }
 
@@ -127,12 +128,13 @@ final class Deployment {
         for (int i = 1; i <= plan.executors; i++) {
             String id = "executor-" + i;
             PortLease port = PortLease.take();
-            List<String> command = Program.java(EXECUTOR_JVM, MigrationExecutor.class, "--config", file, "--id", id);
+            List<String> command =
+                    JavaProgram.command(EXECUTOR_JVM, MigrationExecutor.class, "--config", file, "--id", id);
             Map<String, String> environment = Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port.port()));
             executors.add(servers.opened(new Program(id, command, environment, port, folder)));
         }
         for (Program executor : executors) {
-            executor.await(Readiness.http(executor.port(), "/ready"));
+            executor.await(HealthChecks.http(executor.port(), "/ready"));
         }
     }
 
@@ -146,17 +148,10 @@ final class Deployment {
     }
 
     /** What is in use on the heaps of all executors after a full collection. */
-    double executorHeapBytes() throws IOException, InterruptedException {
-        Path jcmd = JavaProgram.path().resolveSibling("jcmd");
+    double executorHeapBytes() throws IOException {
         double sum = 0;
         for (Program executor : executors) {
-            Process collection = new ProcessBuilder(jcmd.toString(), Long.toString(executor.processId()), "GC.run")
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            if (collection.waitFor() != 0) {
-                throw new IOException(jcmd + " could not reach process " + executor.processId());
-            }
+            JavaProgram.jcmd(executor.processId(), "GC.run");
             sum += PrometheusText.sum(PrometheusText.read(executor.port()), "jvm_memory_used_bytes", "area=\"heap\"");
         }
         return sum;

@@ -1,6 +1,7 @@
 package io.foreshard.benchmarks.migration;
 
 import io.foreshard.benchmarks.measure.Limits;
+import io.foreshard.configuration.PartitionConfiguration.Kind;
 import picocli.CommandLine.Option;
 
 /** What is to be measured, as options of the command. */
@@ -18,7 +19,7 @@ final class MigrationPlan {
             names = "--store",
             defaultValue = "postgres",
             description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
-    StoreChoice store = StoreChoice.POSTGRES;
+    Kind store = Kind.POSTGRES;
 
     @Option(names = "--executors", description = "processes; default ${DEFAULT-VALUE}")
     int executors = 1;

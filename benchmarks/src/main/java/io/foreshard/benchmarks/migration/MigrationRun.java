@@ -5,23 +5,29 @@ import io.foreshard.benchmarks.migration.Moves.Move;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
-import io.foreshard.stack.soak.Workers;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One measurement. For one thread. */
 final class MigrationRun {
@@ -62,19 +68,30 @@ final class MigrationRun {
         List<ItemId> items = items("bench", plan.items);
         List<ItemId> others = items("warm", plan.warmUp);
         progress.log("writing " + plan.items + " items");
-        Workers.each(WRITING_THREADS, items, item -> client.write(item, value));
-        Workers.each(WRITING_THREADS, others, item -> client.write(item, value));
+        inParallel(items, item -> client.write(item, value));
+        inParallel(others, item -> client.write(item, value));
         progress.log("starting executors");
         deployment.startExecutors();
         progress.log("warming up the executors");
         moveAll(others);
         // Finds their new homes before anything is measured.
-        Workers.each(WRITING_THREADS, others, client::read);
+        inParallel(others, client::read);
         saturated(items);
         if (plan.movesPerSecond > 0) {
             steady(items, others);
         }
         return report;
+    }
+
+    private static void inParallel(List<ItemId> items, Consumer<ItemId> call) throws InterruptedException {
+        Queue<ItemId> left = new ConcurrentLinkedQueue<>(items);
+        try (Tasks clients = new Tasks("client", WRITING_THREADS)) {
+            for (int i = 0; i < WRITING_THREADS; i++) {
+                clients.start(() ->
+                        Stream.generate(left::poll).takeWhile(Objects::nonNull).forEach(call));
+            }
+            clients.awaitAll(ChronoUnit.FOREVER.getDuration()); // each call has its own timeout
+        }
     }
 
     private static List<ItemId> items(String name, int count) {
@@ -120,10 +137,8 @@ final class MigrationRun {
     private void readHeap(List<Double> megabytes) {
         try {
             megabytes.add(deployment.executorHeapBytes() / 1e6);
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) {
             System.err.println("the executors' heap cannot be read: " + e.getMessage());
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -172,8 +187,8 @@ final class MigrationRun {
 
     private void steady(List<ItemId> items, List<ItemId> others) throws Exception {
         progress.log("steady: " + plan.movesPerSecond + " migrations per second beside writers");
-        Workers.each(WRITING_THREADS, items, client::locate);
-        Workers.each(WRITING_THREADS, others, client::locate);
+        inParallel(items, client::locate);
+        inParallel(others, client::locate);
         try (Traffic traffic = new Traffic(client, items, value, plan.writers)) {
             // What is done for the first time takes many times as long as ever after, in clients too.
             int warmUp = Math.min(others.size(), STEADY_WARM_UP_SECONDS * plan.movesPerSecond);

@@ -7,6 +7,8 @@ import io.foreshard.flink.wire.JobSubmission;
 import io.foreshard.stack.EmbeddedFlink;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
@@ -15,7 +17,6 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.core.execution.CheckpointType;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpointStats;
 import org.apache.flink.runtime.minicluster.MiniCluster;
-import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /** A Flink cluster in this JVM, with as many slots as a job has parallel instances. */
@@ -37,18 +38,14 @@ final class Cluster implements AutoCloseable {
     }
 
     Cluster(Path folder, StateKind state, int slots) throws Exception {
-        Configuration flink = EmbeddedFlink.settings(folder, 0);
-        flink.setString("state.backend.type", state == StateKind.HEAP ? "hashmap" : "rocksdb");
-        flink.setString("execution.checkpointing.incremental", "true");
-        flink.setString("taskmanager.memory.managed.size", MANAGED_MEMORY);
-        flink.setString("restart-strategy.type", "none");
-        flink.setString("metrics.reporters", "bench");
-        flink.setString("metrics.reporter.bench.factory.class", JobMetrics.class.getName());
-        mini = new MiniCluster(new MiniClusterConfiguration.Builder()
-                .setConfiguration(flink)
-                .setNumTaskManagers(1)
-                .setNumSlotsPerTaskManager(slots)
-                .build());
+        Map<String, String> settings = new HashMap<>();
+        settings.put("state.backend.type", state == StateKind.HEAP ? "hashmap" : "rocksdb");
+        settings.put("execution.checkpointing.incremental", "true");
+        settings.put("taskmanager.memory.managed.size", MANAGED_MEMORY);
+        settings.put("restart-strategy.type", "none");
+        settings.put("metrics.reporters", "bench");
+        settings.put("metrics.reporter.bench.factory.class", JobMetrics.class.getName());
+        mini = EmbeddedFlink.miniCluster(folder, 0, slots, settings);
         mini.start();
     }
 

@@ -3,12 +3,13 @@ package io.foreshard.benchmarks.sidecar;
 import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.servers.HealthChecks;
+import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.sidecar.CacheSidecar;
-import io.foreshard.stack.Initialization;
-import io.foreshard.stack.Readiness;
+import io.foreshard.stack.Release;
 import io.foreshard.stack.soak.Cores;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ final class SidecarDeployment {
         this.home = redis("home", RedisOptions.relaxedStore().with("appendonly", "no"));
         this.cache = redis("cache", RedisOptions.cache(CACHE_BYTES));
         this.direct = redis("direct", RedisOptions.cache(CACHE_BYTES));
-        Initialization.run(write(Group.LOCAL, home.port()));
+        Release.CURRENT.initialize(write(Group.LOCAL, home.port()));
         Cores.putBehind(servers.kafka().processId());
     }
 
@@ -73,12 +74,12 @@ final class SidecarDeployment {
     Program startSidecar(Group group, int homePort, String... jvmOptions) throws IOException, InterruptedException {
         Path file = write(group, homePort);
         List<String> command =
-                Program.java(List.of(jvmOptions), CacheSidecar.class, "--config", file, "--region", REGION);
+                JavaProgram.command(List.of(jvmOptions), CacheSidecar.class, "--config", file, "--region", REGION);
         PortLease port = PortLease.take();
         Map<String, String> environment = Map.of("FORESHARD_SIDECARS_EU_WEST_PORT", Integer.toString(port.port()));
         Program sidecar = new Program("sidecar", Cores.on(Cores.SERVER, command), environment, port, folder);
         try {
-            sidecar.await(Readiness.ping(port.port()));
+            sidecar.await(HealthChecks.redis(port.port(), ""));
             return sidecar;
         } catch (RuntimeException | InterruptedException e) {
             sidecar.close();

@@ -1,13 +1,11 @@
 package io.foreshard.stack.chaos;
 
-import io.foreshard.cli.Foreshard;
 import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.LocalStack;
-import java.io.PrintWriter;
-import java.io.Writer;
+import io.foreshard.stack.Release;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,10 +86,10 @@ final class Residency implements AutoCloseable {
 
     private void run() {
         try {
-            repeat(() -> {}, "set", POLICY, "--customers", CUSTOMERS, "--regions", allowed.name());
+            repeat(() -> {}, "policy", "set", POLICY, "--customers", CUSTOMERS, "--regions", allowed.name());
             log.accept("policy: data of " + CUSTOMERS + " only in " + allowed);
             countRelocated();
-            repeat(this::countRelocated, "violations", POLICY);
+            repeat(this::countRelocated, "policy", "violations", POLICY);
             enforced = !stopped;
             log.accept("policy: every item is where it may be; " + relocated.size() + " had to move");
             while (!stopped) {
@@ -117,12 +115,10 @@ final class Residency implements AutoCloseable {
                 .toList();
     }
 
-    /** Performs {@code foreshard policy SUBCOMMAND} until it succeeds: faults may hold up what it needs. */
-    private void repeat(Runnable meanwhile, String... subcommand) throws InterruptedException {
-        List<String> words = new ArrayList<>(List.of("policy"));
-        words.addAll(List.of(subcommand));
-        words.addAll(List.of("--config", stack.configurationFile().toString()));
-        while (!stopped && Foreshard.run(new PrintWriter(Writer.nullWriter()), words.toArray(String[]::new)) != 0) {
+    /** Performs {@code foreshard WORDS} until it succeeds: faults may hold up what it needs. */
+    private void repeat(Runnable meanwhile, String... words) throws InterruptedException {
+        while (!stopped
+                && Release.CURRENT.foreshard(stack.configurationFile(), words).exitCode() != 0) {
             meanwhile.run();
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }

@@ -1,6 +1,5 @@
 package io.foreshard.stack.shop;
 
-import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.Secret;
@@ -8,18 +7,16 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.servers.Programs;
 import io.foreshard.stack.Application;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
 import io.foreshard.stack.StackException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,12 +87,9 @@ public final class Shop {
     }
 
     private void foreshard(String... words) {
-        StringWriter said = new StringWriter();
-        String[] command = Arrays.copyOf(words, words.length + 2);
-        command[words.length] = "--config";
-        command[words.length + 1] = stack.configurationFile().toString();
-        if (Foreshard.run(new PrintWriter(said, true), command) != 0) {
-            throw new StackException("foreshard " + String.join(" ", words) + ": " + said);
+        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), words);
+        if (result.exitCode() != 0) {
+            throw new StackException("foreshard " + String.join(" ", words) + ": " + result.output());
         }
     }
 

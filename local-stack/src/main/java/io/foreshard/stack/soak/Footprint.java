@@ -2,7 +2,6 @@ package io.foreshard.stack.soak;
 
 import io.foreshard.servers.Disk;
 import io.foreshard.servers.JavaProgram;
-import io.foreshard.servers.Programs;
 import io.foreshard.stack.report.Percentiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,13 +55,7 @@ record Footprint(double heapMebibytes, double residentMebibytes, double threads,
 
     /** By the histogram that a JVM makes after a full collection, so that nothing that dies young is in it. */
     private static double liveBytes(long process) {
-        String jcmd = JavaProgram.path().resolveSibling("jcmd").toString();
-        Programs.Result asked = Programs.run(List.of(jcmd, Long.toString(process), "GC.class_histogram"));
-        String histogram = asked.output();
-        if (asked.exitCode() != 0) {
-            throw new IllegalStateException("jcmd could not reach process " + process + ": " + histogram);
-        }
-        String total = histogram
+        String total = JavaProgram.jcmd(process, "GC.class_histogram")
                 .lines()
                 .filter(line -> line.startsWith("Total"))
                 .findFirst()

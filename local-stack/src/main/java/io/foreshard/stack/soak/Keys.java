@@ -2,10 +2,15 @@ package io.foreshard.stack.soak;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.foreshard.stack.Tasks;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -53,32 +58,31 @@ public record Keys(int port, int count) {
     }
 
     /** Writes them all. */
-    public void write() throws Exception {
+    public void write() throws InterruptedException {
         each((pipeline, number) -> pipeline.set(name(number), value(number)), (number, reply) -> reply.equals("OK"));
     }
 
     /** Reads them all, and compares. */
-    public void read() throws Exception {
+    public void read() throws InterruptedException {
         each(
                 (pipeline, number) -> pipeline.get(name(number)),
                 (number, reply) -> Arrays.equals((byte[]) reply, value(number)));
     }
 
-    /** What is sent for a key. */
-    private interface Request {
-        Response<?> send(Pipeline pipeline, int number);
+    /**
+     * @param request sends what is asked of a key
+     * @param check whether a key's reply is right
+     */
+    private void each(BiFunction<Pipeline, Integer, Response<?>> request, BiPredicate<Integer, Object> check)
+            throws InterruptedException {
+        try (Tasks clients = new Tasks("client", CLIENTS)) {
+            IntStream.range(0, CLIENTS).forEach(client -> clients.start(() -> work(client, request, check)));
+            clients.awaitAll(ChronoUnit.FOREVER.getDuration()); // each request has its own timeout
+        }
     }
 
-    /** Whether a key's reply is right. */
-    private interface Check {
-        boolean isRight(int number, Object reply);
-    }
-
-    private void each(Request request, Check check) throws Exception {
-        Workers.run(CLIENTS, client -> work(client, request, check));
-    }
-
-    private void work(int client, Request request, Check check) {
+    private void work(
+            int client, BiFunction<Pipeline, Integer, Response<?>> request, BiPredicate<Integer, Object> check) {
         try (Jedis jedis = connect(port);
                 Pipeline pipeline = jedis.pipelined()) {
             int from = client;
@@ -86,7 +90,7 @@ public record Keys(int port, int count) {
                 List<Response<?>> replies = new ArrayList<>();
                 int next = from;
                 for (; next < count && replies.size() < PIPELINE; next += CLIENTS) {
-                    replies.add(request.send(pipeline, next));
+                    replies.add(request.apply(pipeline, next));
                 }
                 pipeline.sync();
                 for (int i = 0; i < replies.size(); i++) {
@@ -97,8 +101,8 @@ public record Keys(int port, int count) {
         }
     }
 
-    private static void verify(int number, @Nullable Object reply, Check check) {
-        if (reply == null || !check.isRight(number, reply)) {
+    private static void verify(int number, @Nullable Object reply, BiPredicate<Integer, Object> check) {
+        if (reply == null || !check.test(number, reply)) {
             throw new IllegalStateException("key " + new String(name(number), US_ASCII) + ": a wrong reply: " + reply);
         }
     }

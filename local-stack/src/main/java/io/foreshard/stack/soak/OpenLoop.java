@@ -21,28 +21,20 @@ import java.util.Map;
 public record OpenLoop(Path folder, int keys, int connections, double perSecond, int seconds) {
 
     private static final int TAIL_LINES = 20;
+    private static final List<String> JVM = List.of(
+            "-Xms64m",
+            "-Xmx64m",
+            "-Xmn16m", // in the processor's cache
+            "-XX:+AlwaysPreTouch",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1"); // it is fast enough, and compiles nothing while it measures
 
     /** @return what the program reports */
     public Map<String, Object> run(int port) throws IOException, InterruptedException {
         Path result = folder.resolve("load.json");
         Files.deleteIfExists(result);
-        List<String> command = List.of(
-                JavaProgram.path().toString(),
-                "-Xms64m",
-                "-Xmx64m",
-                "-Xmn16m", // in the processor's cache
-                "-XX:+AlwaysPreTouch",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", // it is fast enough, and compiles nothing while it measures
-                "-cp",
-                JavaProgram.classPath(),
-                OpenLoopProgram.class.getName(),
-                Integer.toString(port),
-                Integer.toString(keys),
-                Integer.toString(connections),
-                Double.toString(perSecond),
-                Integer.toString(seconds),
-                result.toString());
+        List<String> command =
+                JavaProgram.command(JVM, OpenLoopProgram.class, port, keys, connections, perSecond, seconds, result);
         ChildProcess.Spec spec =
                 ChildProcess.Spec.of("load", Cores.on(Cores.CLIENT, command), folder, folder.resolve("load.log"));
         try (ChildProcess process = ChildProcess.start(spec)) {
