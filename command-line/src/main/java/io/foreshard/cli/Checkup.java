@@ -14,7 +14,6 @@ import io.foreshard.partitions.redis.CacheCheck;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.TopicCreation;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,27 +37,38 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import picocli.CommandLine.Command;
 
 /** Asks every server of a deployment once, and creates what is missing if it shall. One line each. For one thread. */
-final class Checkup {
+abstract class Checkup extends DeploymentCommand {
 
     private static final Duration CHANGES_KEPT = Duration.ofHours(1);
 
-    private final Deployment deployment;
-    private final ForeshardConfiguration configuration;
-    private final PrintWriter out;
     private final boolean create;
     private int failures;
 
-    Checkup(Deployment deployment, PrintWriter out, boolean create) {
-        this.deployment = deployment;
-        this.configuration = deployment.configuration();
-        this.out = out;
+    Checkup(boolean create) {
         this.create = create;
     }
 
+    @Command(name = "init", description = "Creates topics, the default rule and every store, and checks every server.")
+    static final class Init extends Checkup {
+        Init() {
+            super(true);
+        }
+    }
+
+    @Command(name = "check", description = "Checks every server and creates nothing.")
+    static final class Check extends Checkup {
+        Check() {
+            super(false);
+        }
+    }
+
     /** The exit code: 1 if anything failed. */
-    int run() {
+    @Override
+    protected int run() {
+        ForeshardConfiguration configuration = deployment.configuration();
         attempt("kafka", this::topics);
         Optional<DefaultRule> rule = rule();
         for (PartitionConfiguration partition : configuration.partitions().values()) {
@@ -68,31 +78,27 @@ final class Checkup {
         configuration
                 .caches()
                 .forEach((region, cache) -> attempt("cache of " + region, () -> CacheCheck.ask(cache, from)));
-        out.flush();
         return failures == 0 ? 0 : 1;
     }
 
-    private interface Step {
-        String run();
-    }
-
-    private void attempt(String subject, Step step) {
+    private void attempt(String subject, Supplier<String> step) {
         try {
-            out.println("ok      " + subject + ": " + step.run());
+            out().println("ok      " + subject + ": " + step.get());
         } catch (RuntimeException e) {
             failures++;
             String message = String.valueOf(e.getMessage());
             boolean repeats = message.startsWith(subject + " ");
-            out.println("FAILED  " + subject + ": " + (repeats ? message.substring(subject.length() + 1) : message));
+            out().println("FAILED  " + subject + ": " + (repeats ? message.substring(subject.length() + 1) : message));
         }
-        out.flush();
+        out().flush();
     }
 
     private Optional<DefaultRule> rule() {
         try (EtcdClient client = deployment.etcd()) {
             ShardMap map = new ShardMap(client);
             Optional<DefaultRule> rule = create
-                    ? Optional.of(map.initializeRule(configuration.partitions().keySet()))
+                    ? Optional.of(map.initializeRule(
+                            deployment.configuration().partitions().keySet()))
                     : map.rule();
             attempt("etcd", () -> {
                 maintenance(new EtcdCheck(client));
@@ -113,7 +119,7 @@ final class Checkup {
         if (!alarms.isEmpty()) {
             throw new CommandFailure(String.join("; ", alarms));
         }
-        check.warnings().forEach(warning -> out.println("WARNING etcd: " + warning));
+        check.warnings().forEach(warning -> out().println("WARNING etcd: " + warning));
     }
 
     private String partition(PartitionConfiguration partition, Optional<DefaultRule> rule) {
@@ -122,7 +128,7 @@ final class Checkup {
                 store.initialize(rule.orElseThrow(() -> new CommandFailure("not initialized: etcd gave no rule")));
             } else {
                 store.warnings()
-                        .forEach(warning -> out.println("WARNING partition " + partition.id() + ": it " + warning));
+                        .forEach(warning -> out().println("WARNING partition " + partition.id() + ": it " + warning));
             }
             PartitionStore.Size size = store.size();
             return partition.kind() + " at " + partition.endpointFrom(deployment.region()) + " holds " + size.items()
@@ -138,7 +144,7 @@ final class Checkup {
             Set<String> present = get("Describe", () -> admin.listTopics().names());
             Set<String> missing = new TreeSet<>();
             for (Topic topic : Topic.values()) {
-                missing.add(configuration.kafka().name(topic));
+                missing.add(deployment.topicName(topic));
             }
             missing.removeAll(present);
             if (!missing.isEmpty() && !create) {
@@ -152,7 +158,7 @@ final class Checkup {
 
     /** Repairs what loses records in a compacted topic, if it shall; the rest is for the operator to judge. */
     private void settings(Admin admin) {
-        KafkaConfiguration kafka = configuration.kafka();
+        KafkaConfiguration kafka = deployment.configuration().kafka();
         Map<Topic, ConfigResource> resources = new EnumMap<>(Topic.class);
         for (Topic topic : Topic.values()) {
             resources.put(topic, new ConfigResource(ConfigResource.Type.TOPIC, kafka.name(topic)));
@@ -176,7 +182,7 @@ final class Checkup {
                 check.loss(topic, present).ifPresent(losses::add);
             }
             check.warnings(topic, Objects.requireNonNull(descriptions.get(kafka.name(topic))), present)
-                    .forEach(warning -> out.println("WARNING kafka: " + warning));
+                    .forEach(warning -> out().println("WARNING kafka: " + warning));
         });
         if (!losses.isEmpty()) {
             throw new CommandFailure(String.join("; ", losses));
@@ -190,14 +196,14 @@ final class Checkup {
                 "AlterConfigs",
                 () -> admin.incrementalAlterConfigs(Map.of(topic, List.of(compact)))
                         .all());
-        out.println("CHANGED kafka: topic " + topic.name()
+        out().println("CHANGED kafka: topic " + topic.name()
                 + " has cleanup.policy=compact now; what it lost before is not back, so publish policies and run"
                 + " 'foreshard reload' again if you had");
     }
 
     private void create(Admin admin, Collection<String> missing) {
         List<NewTopic> topics = Arrays.stream(Topic.values())
-                .filter(topic -> missing.contains(configuration.kafka().name(topic)))
+                .filter(topic -> missing.contains(deployment.topicName(topic)))
                 .map(this::newTopic)
                 .toList();
         try {
@@ -208,8 +214,8 @@ final class Checkup {
     }
 
     private NewTopic newTopic(Topic topic) {
-        TopicSettings settings = configuration.kafka().settings(topic);
-        return new NewTopic(configuration.kafka().name(topic), settings.partitions(), settings.replicationFactor())
+        TopicSettings settings = deployment.configuration().kafka().settings(topic);
+        return new NewTopic(deployment.topicName(topic), settings.partitions(), settings.replicationFactor())
                 .configs(configs(topic));
     }
 
@@ -230,7 +236,7 @@ final class Checkup {
     }
 
     private CommandFailure failure(String right, KafkaException cause) {
-        String where = configuration.kafka().bootstrapServersFrom(deployment.region());
+        String where = deployment.configuration().kafka().bootstrapServersFrom(deployment.region());
         String hint = cause instanceof PolicyViolationException || cause instanceof InvalidReplicationFactorException
                 ? "; set kafka.replicationFactor"
                 : "; check that Kafka runs there, and its protocol, user, password and rights";

@@ -16,20 +16,10 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-@Command(name = "map", mixinStandardHelpOptions = true, description = "Shows where items live.")
-final class MapCommand implements Runnable {
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
+@Command(name = "map", description = "Shows where items live.")
+final class MapCommand extends CommandGroup {
 
     @Command(name = "get", mixinStandardHelpOptions = true, description = "The home of one item.")
     void get(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER:ITEM") String item) {

@@ -1,13 +1,18 @@
 package io.foreshard.cli;
 
 import io.foreshard.cli.policy.PolicyRecords;
+import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.PolicySet;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,6 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "migrate",
         description = "Asks the executors to move one item, or all items of a customer as one group.")
 final class MigrateCommand extends DeploymentCommand {
+
+    private static final int PAGE = 1_000;
 
     @Parameters(paramLabel = "CUSTOMER[:ITEM]")
     private String item = "";
@@ -47,7 +54,7 @@ final class MigrateCommand extends DeploymentCommand {
     }
 
     private int migrateAll(EtcdClient client, PartitionId target) {
-        Map<ItemId, Home> homes = CustomerItems.homes(deployment, client, item);
+        Map<ItemId, Home> homes = homesOfCustomer(new ShardMap(client), item);
         if (homes.isEmpty()) {
             throw new CommandFailure("customer " + item + " has no items; one item is CUSTOMER:ITEM");
         }
@@ -60,6 +67,29 @@ final class MigrateCommand extends DeploymentCommand {
         }
         String group = Requests.sendGroup(deployment, item, homes, target);
         return print("requested " + homes.size() + " migrations, group " + group);
+    }
+
+    /** The home of each item that its home partition holds; copies and shadows elsewhere are left out. */
+    private Map<ItemId, Home> homesOfCustomer(ShardMap map, String customerId) {
+        Map<ItemId, Home> homes = new TreeMap<>();
+        for (PartitionConfiguration partition :
+                deployment.configuration().partitions().values()) {
+            try (PartitionStore store = deployment.store(partition)) {
+                Optional<String> after = Optional.empty();
+                List<PartitionStore.Listed> page;
+                do {
+                    page = store.list(customerId, after, PAGE);
+                    for (PartitionStore.Listed listed : page) {
+                        Home home = map.locate(listed.item()).home();
+                        if (home.partition().equals(store.id())) {
+                            homes.put(listed.item(), home);
+                        }
+                        after = Optional.of(listed.item().itemId());
+                    }
+                } while (page.size() == PAGE);
+            }
+        }
+        return homes;
     }
 
     private int dryRun(EtcdClient client, Map<ItemId, Home> homes, PartitionId target) {

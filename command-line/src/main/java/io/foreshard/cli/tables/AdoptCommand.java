@@ -2,6 +2,7 @@ package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
+import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.TableGroupConfiguration;
@@ -12,30 +13,18 @@ import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.tables.TableGroupInstallation;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "adopt",
-        mixinStandardHelpOptions = true,
         description =
                 "Declares that the customers of a table group are in one partition now, but for those whose rows are in another. Nothing is copied or stopped.")
-public final class AdoptCommand implements Callable<Integer> {
-
-    @Mixin
-    private Deployment deployment = new Deployment();
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+public final class AdoptCommand extends DeploymentCommand {
 
     @Parameters(paramLabel = "GROUP", description = "Name of a table group in the configuration")
     private String group = "";
@@ -48,11 +37,10 @@ public final class AdoptCommand implements Callable<Integer> {
     private String partition = "";
 
     @Override
-    public Integer call() {
+    protected int run() {
         ForeshardConfiguration configuration = deployment.configuration();
         PartitionId home = Deployment.known(configuration, partition);
-        TableGroupConfiguration tables = TableOwner.group(configuration, group);
-        PrintWriter out = spec.commandLine().getOut();
+        TableGroupConfiguration tables = OwnerCommand.group(configuration, group);
         try (EtcdClient client = deployment.etcd()) {
             ShardMap map = new ShardMap(client);
             DefaultRule rule =
@@ -67,12 +55,12 @@ public final class AdoptCommand implements Callable<Integer> {
                 try (Adoption adoption = new Adoption(map, group, home, installations(configuration, tables))) {
                     adoption.run()
                             .forEach((other, customers) ->
-                                    out.printf("customers who stay in %s: %,d%n", other, customers));
+                                    out().printf("customers who stay in %s: %,d%n", other, customers));
                 }
                 announce(configuration, map, rule, home);
             }
         }
-        out.println(group + " is at home in " + home
+        out().println(group + " is at home in " + home
                 + "; in ten seconds you can migrate a customer: foreshard migrate CUSTOMER:" + group
                 + " --to PARTITION");
         return 0;
@@ -82,13 +70,13 @@ public final class AdoptCommand implements Callable<Integer> {
     private Map<PartitionId, TableGroupInstallation> installations(
             ForeshardConfiguration configuration, TableGroupConfiguration tables) {
         Map<PartitionId, TableGroupInstallation> installations = new LinkedHashMap<>();
-        for (PartitionConfiguration one : TableOwner.partitions(configuration)) {
+        for (PartitionConfiguration one : OwnerCommand.partitions(configuration)) {
             installations.put(
                     one.id(),
                     new TableGroupInstallation(
                             ConfiguredPartitions.options(configuration, one, deployment.region()),
                             tables,
-                            TableOwner.mover(one)));
+                            OwnerCommand.mover(one)));
         }
         return installations;
     }

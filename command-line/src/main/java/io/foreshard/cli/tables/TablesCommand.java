@@ -1,21 +1,89 @@
 package io.foreshard.cli.tables;
 
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.CommandGroup;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.ShardMap;
+import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "tables",
-        mixinStandardHelpOptions = true,
         description = "Prepares your own PostgreSQL tables, so that customers' rows can be migrated.",
-        subcommands = {CheckCommand.class, InstallCommand.class, RemoveCommand.class})
-public final class TablesCommand implements Runnable {
+        subcommands = {TablesCommand.Check.class, TablesCommand.Install.class, TablesCommand.Remove.class})
+public final class TablesCommand extends CommandGroup {
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+    @Command(
+            name = "check",
+            description =
+                    "Shows what keeps the rows from being migrated, each with the statement that helps. Changes nothing.")
+    static final class Check extends OwnerCommand {
 
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
+        @Override
+        protected int run() {
+            boolean clear = check();
+            forEachPartition((id, installation) -> out().println("ok      " + id + ": "
+                    + (installation.isInstalled() ? "installed" : "not installed yet; run foreshard tables install")));
+            return clear ? 0 : 1;
+        }
+    }
+
+    @Command(
+            name = "install",
+            description =
+                    "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them.")
+    static final class Install extends OwnerCommand {
+
+        @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
+        private boolean dryRun;
+
+        @Override
+        protected int run() {
+            if (!dryRun && !check()) {
+                throw new CommandFailure("nothing was installed: first correct what BLOCKS");
+            }
+            forEachPartition((id, installation) -> {
+                Optional<PartitionId> home = home(installation.group());
+                if (dryRun) {
+                    out().println("-- partition " + id + "\n" + installation.script(home));
+                } else {
+                    installation.install(home);
+                    out().println("ok      " + id + ": installed");
+                }
+            });
+            return 0;
+        }
+
+        /** Where the group was adopted, if it was. */
+        private Optional<PartitionId> home(String group) {
+            try (EtcdClient client = deployment.etcd()) {
+                return new ShardMap(client).rule().map(DefaultRule::tableGroups).map(groups -> groups.get(group));
+            }
+        }
+    }
+
+    @Command(name = "remove", description = "Takes the triggers off again. The tables and their rows stay as they are.")
+    static final class Remove extends OwnerCommand {
+
+        @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
+        private boolean dryRun;
+
+        @Override
+        protected int run() {
+            // A partition that knows of no move would otherwise lose its fence before another one refuses.
+            forEachPartition((id, installation) -> installation.requireRemovable());
+            forEachPartition((id, installation) -> {
+                if (dryRun) {
+                    out().println("-- partition " + id + "\n" + installation.removalScript());
+                } else {
+                    installation.remove();
+                    out().println("ok      " + id + ": removed");
+                }
+            });
+            return 0;
+        }
     }
 }

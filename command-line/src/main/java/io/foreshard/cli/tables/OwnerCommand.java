@@ -1,7 +1,7 @@
 package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.cli.Deployment;
+import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.Secret;
@@ -13,22 +13,18 @@ import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.partitions.tables.TableGroupInstallation.Finding;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options of the commands that work as the owner of the tables, and the partitions where they do. For one thread. */
-final class TableOwner {
-
-    @Mixin
-    private Deployment deployment = new Deployment();
+/** A command that works as the owner of the tables, in every partition that can hold them. */
+abstract class OwnerCommand extends DeploymentCommand {
 
     @Parameters(paramLabel = "GROUP", description = "Name of a table group in the configuration")
     private String group = "";
@@ -42,17 +38,7 @@ final class TableOwner {
     @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password of --user")
     private @Nullable Path passwordFile;
 
-    Deployment deployment() {
-        return deployment;
-    }
-
-    /** What to do in a partition. */
-    interface Work {
-        void in(PartitionId id, TableGroupInstallation installation);
-    }
-
-    /** In every partition that can hold tables. */
-    void forEach(Work work) {
+    void forEachPartition(BiConsumer<PartitionId, TableGroupInstallation> work) {
         ForeshardConfiguration configuration = deployment.configuration();
         TableGroupConfiguration tables = group(configuration, group);
         for (PartitionConfiguration partition : partitions(configuration)) {
@@ -60,20 +46,20 @@ final class TableOwner {
             PartitionOptions asOwner =
                     user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
             try (TableGroupInstallation installation = new TableGroupInstallation(asOwner, tables, mover(partition))) {
-                work.in(partition.id(), installation);
+                work.accept(partition.id(), installation);
             }
         }
     }
 
     /** Prints all findings, and whether none of them blocks. */
-    boolean check(PrintWriter out) {
+    boolean check() {
         TableGroupCheck check = new TableGroupCheck();
-        forEach(check::add);
+        forEachPartition(check::add);
         Map<Finding, List<PartitionId>> findings = check.findings();
         findings.forEach((finding, partitions) -> {
             String where = partitions.stream().map(PartitionId::name).collect(Collectors.joining(", "));
-            out.println((finding.blocks() ? "BLOCKS  " : "NOTE    ") + where + ": " + finding.problem());
-            out.println("        " + finding.remedy());
+            out().println((finding.blocks() ? "BLOCKS  " : "NOTE    ") + where + ": " + finding.problem());
+            out().println("        " + finding.remedy());
         });
         return findings.keySet().stream().noneMatch(Finding::blocks);
     }
