@@ -16,7 +16,6 @@ public final class AccessEventDecoder {
     public static final int MAX_BYTES = 16 * 1024;
 
     private final RecordCodec<AccessEvent> avro;
-    private final JsonAccessEvents json = new JsonAccessEvents();
     private final RegistryAccessEvents registered;
 
     public AccessEventDecoder(SchemaSource source) {
@@ -26,7 +25,7 @@ public final class AccessEventDecoder {
     /** @param registry null if there is none */
     public AccessEventDecoder(SchemaSource source, @Nullable SchemaRegistry registry) {
         this.avro = RecordCodec.of(AccessEvent.class, source);
-        this.registered = new RegistryAccessEvents(registry, json);
+        this.registered = new RegistryAccessEvents(registry);
     }
 
     /** @throws SchemaUnavailableException if another writer's schema is needed and cannot be looked up now */
@@ -39,7 +38,7 @@ public final class AccessEventDecoder {
                     RejectionReason.OVERSIZE, bytes.length + " bytes; an access has at most " + MAX_BYTES);
         }
         if (bytes[0] == '{') {
-            return json.decode(bytes);
+            return JsonAccessEvents.decode(bytes);
         }
         if (RegistryAccessEvents.hasHeader(bytes)) {
             return registered.decode(bytes);
@@ -56,7 +55,9 @@ public final class AccessEventDecoder {
             default ->
                 "first bytes " + Excerpt.hex(bytes) + "; expected a JSON object or C3 01 and a schema fingerprint";
         };
-        return found.isEmpty() ? json.decode(bytes) : Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, found);
+        return found.isEmpty()
+                ? JsonAccessEvents.decode(bytes)
+                : Decoded.rejected(RejectionReason.UNKNOWN_ENCODING, found);
     }
 
     /** Read or write, also by the names that Redis and HTTP have for them; empty for another word. */

@@ -12,15 +12,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON form of an access: one object with the field names of the Avro record. {@code customerId}, {@code itemId},
- * {@code timestamp} (ms) and {@code region} are required; unknown fields are ignored, null stands for absent. Thread-safe.
+ * {@code timestamp} (ms) and {@code region} are required; unknown fields are ignored, null stands for absent.
+ * Decoding is thread-safe: an instance holds the fields of one object while it is read.
  */
 final class JsonAccessEvents {
 
-    private final JsonFactory factory = new JsonFactory();
+    private static final JsonFactory FACTORY = new JsonFactory();
 
-    Decoded<AccessEvent> decode(byte[] bytes) {
-        try (JsonParser parser = factory.createParser(bytes)) {
-            return new Reading(parser).read();
+    private final JsonParser parser;
+    private @Nullable String customerId;
+    private @Nullable String itemId;
+    private @Nullable String region;
+    private @Nullable Long timestamp;
+    private @Nullable Long bytes;
+    private @Nullable Long latencyMicros;
+    private Operation operation = Operation.READ;
+    private @Nullable ServedBy servedBy;
+
+    private JsonAccessEvents(JsonParser parser) {
+        this.parser = parser;
+    }
+
+    static Decoded<AccessEvent> decode(byte[] bytes) {
+        try (JsonParser parser = FACTORY.createParser(bytes)) {
+            return new JsonAccessEvents(parser).read();
         } catch (JsonProcessingException e) {
             return Decoded.rejected(RejectionReason.MALFORMED_JSON, describe(e));
         } catch (IOException e) {
@@ -36,136 +51,116 @@ final class JsonAccessEvents {
                 + (location == null ? "" : " at byte " + Math.max(0, location.getByteOffset()));
     }
 
-    /** The fields of one object, while it is read. */
-    private static final class Reading {
-
-        private final JsonParser parser;
-        private @Nullable String customerId;
-        private @Nullable String itemId;
-        private @Nullable String region;
-        private @Nullable Long timestamp;
-        private @Nullable Long bytes;
-        private @Nullable Long latencyMicros;
-        private Operation operation = Operation.READ;
-        private @Nullable ServedBy servedBy;
-
-        Reading(JsonParser parser) {
-            this.parser = parser;
-        }
-
-        Decoded<AccessEvent> read() throws IOException {
+    private Decoded<AccessEvent> read() throws IOException {
+        parser.nextToken();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             parser.nextToken();
-            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-                parser.nextToken();
-                readField(name);
-            }
-            if (parser.currentToken() != JsonToken.END_OBJECT || parser.nextToken() != null) {
-                return Decoded.rejected(
-                        RejectionReason.MALFORMED_JSON, "expected one JSON object and nothing after it");
-            }
-            return Decoded.of(new AccessEvent(
-                    require("customerId", customerId),
-                    require("itemId", itemId),
-                    require("timestamp", timestamp),
-                    require("region", region),
-                    operation,
-                    bytes == null ? 0L : bytes,
-                    latencyMicros,
-                    servedBy));
+            readField(name);
         }
-
-        private void readField(String name) throws IOException {
-            switch (name) {
-                case "customerId" -> customerId = text(name);
-                case "itemId" -> itemId = text(name);
-                case "region" -> region = text(name);
-                case "timestamp" -> timestamp = time();
-                case "bytes" -> bytes = measurement();
-                case "latencyMicros" -> latencyMicros = measurement();
-                case "operation" -> operation = operation(text(name));
-                case "servedBy" -> servedBy = servedBy(text(name));
-                default -> parser.skipChildren();
-            }
+        if (parser.currentToken() != JsonToken.END_OBJECT || parser.nextToken() != null) {
+            return Decoded.rejected(RejectionReason.MALFORMED_JSON, "expected one JSON object and nothing after it");
         }
+        return Decoded.of(new AccessEvent(
+                require("customerId", customerId),
+                require("itemId", itemId),
+                require("timestamp", timestamp),
+                require("region", region),
+                operation,
+                bytes == null ? 0L : bytes,
+                latencyMicros,
+                servedBy));
+    }
 
-        private @Nullable String text(String name) throws IOException {
-            return switch (parser.currentToken()) {
-                case VALUE_STRING -> parser.getText();
-                case VALUE_NULL -> null;
-                default -> throw invalid(name, "a string");
-            };
+    private void readField(String name) throws IOException {
+        switch (name) {
+            case "customerId" -> customerId = text(name);
+            case "itemId" -> itemId = text(name);
+            case "region" -> region = text(name);
+            case "timestamp" -> timestamp = time();
+            case "bytes" -> bytes = measurement();
+            case "latencyMicros" -> latencyMicros = measurement();
+            case "operation" -> operation = operation(text(name));
+            case "servedBy" -> servedBy = servedBy(text(name));
+            default -> parser.skipChildren();
         }
+    }
 
-        private @Nullable Long time() throws IOException {
-            if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT
-                    && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
-                return parser.getLongValue();
-            }
-            return switch (parser.currentToken()) {
-                case VALUE_NULL -> null;
-                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT, VALUE_STRING -> parsedTime(parser.getText());
-                default -> throw invalid("timestamp", "milliseconds since 1970");
-            };
+    private @Nullable String text(String name) throws IOException {
+        return switch (parser.currentToken()) {
+            case VALUE_STRING -> parser.getText();
+            case VALUE_NULL -> null;
+            default -> throw invalid(name, "a string");
+        };
+    }
+
+    private @Nullable Long time() throws IOException {
+        if (parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+            return parser.getLongValue();
         }
+        return switch (parser.currentToken()) {
+            case VALUE_NULL -> null;
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT, VALUE_STRING -> parsedTime(parser.getText());
+            default -> throw invalid("timestamp", "milliseconds since 1970");
+        };
+    }
 
-        private static long parsedTime(String text) {
-            try {
-                return EventTime.parse(text);
-            } catch (IllegalArgumentException e) {
-                throw rejectedField("timestamp is " + e.getMessage());
-            }
+    private static long parsedTime(String text) {
+        try {
+            return EventTime.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw rejectedField("timestamp is " + e.getMessage());
         }
+    }
 
-        /** An access without it is still an access, so what is no measurement counts as absent. */
-        private @Nullable Long measurement() throws IOException {
-            if (parser.currentToken().isNumeric()) {
-                double value = parser.getDoubleValue();
-                return value >= 0 && value < Long.MAX_VALUE ? (Long) (long) value : null;
-            }
-            parser.skipChildren();
+    /** An access without it is still an access, so what is no measurement counts as absent. */
+    private @Nullable Long measurement() throws IOException {
+        if (parser.currentToken().isNumeric()) {
+            double value = parser.getDoubleValue();
+            return value >= 0 && value < Long.MAX_VALUE ? (Long) (long) value : null;
+        }
+        parser.skipChildren();
+        return null;
+    }
+
+    private RecordRejectedException invalid(String name, String expected) throws IOException {
+        String found = parser.currentToken().isScalarValue()
+                ? "'" + Excerpt.of(parser.getText()) + "'"
+                : parser.currentToken().isStructStart() ? "a structure" : "nothing";
+        return rejectedField(name + " is " + found + "; expected " + expected);
+    }
+
+    private static Operation operation(@Nullable String name) {
+        if (name == null) {
+            return Operation.READ;
+        }
+        return AccessEventDecoder.operation(name)
+                .orElseThrow(() -> rejectedField("operation is '" + Excerpt.of(name) + "'; expected READ or WRITE"));
+    }
+
+    /** A way of serving that this version does not know is no reason to lose the access. */
+    private static @Nullable ServedBy servedBy(@Nullable String name) {
+        if (name == null) {
             return null;
         }
-
-        private RecordRejectedException invalid(String name, String expected) throws IOException {
-            String found = parser.currentToken().isScalarValue()
-                    ? "'" + Excerpt.of(parser.getText()) + "'"
-                    : parser.currentToken().isStructStart() ? "a structure" : "nothing";
-            return rejectedField(name + " is " + found + "; expected " + expected);
-        }
-
-        private static Operation operation(@Nullable String name) {
-            if (name == null) {
-                return Operation.READ;
+        for (ServedBy candidate : ServedBy.values()) {
+            if (candidate.name().equalsIgnoreCase(name)) {
+                return candidate;
             }
-            return AccessEventDecoder.operation(name)
-                    .orElseThrow(
-                            () -> rejectedField("operation is '" + Excerpt.of(name) + "'; expected READ or WRITE"));
         }
+        return ServedBy.UNKNOWN;
+    }
 
-        /** A way of serving that this version does not know is no reason to lose the access. */
-        private static @Nullable ServedBy servedBy(@Nullable String name) {
-            if (name == null) {
-                return null;
-            }
-            for (ServedBy candidate : ServedBy.values()) {
-                if (candidate.name().equalsIgnoreCase(name)) {
-                    return candidate;
-                }
-            }
-            return ServedBy.UNKNOWN;
+    private static <V> V require(String name, @Nullable V value) {
+        if (value == null) {
+            throw new RecordRejectedException(
+                    RejectionReason.MISSING_FIELD,
+                    name + " is missing; customerId, itemId, timestamp and region are required");
         }
+        return value;
+    }
 
-        private static <V> V require(String name, @Nullable V value) {
-            if (value == null) {
-                throw new RecordRejectedException(
-                        RejectionReason.MISSING_FIELD,
-                        name + " is missing; customerId, itemId, timestamp and region are required");
-            }
-            return value;
-        }
-
-        private static RecordRejectedException rejectedField(String detail) {
-            return new RecordRejectedException(RejectionReason.INVALID_FIELD, detail);
-        }
+    private static RecordRejectedException rejectedField(String detail) {
+        return new RecordRejectedException(RejectionReason.INVALID_FIELD, detail);
     }
 }

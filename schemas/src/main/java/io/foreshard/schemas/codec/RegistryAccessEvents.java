@@ -26,13 +26,11 @@ final class RegistryAccessEvents {
     private static final int HEADER_BYTES = 5;
 
     private final @Nullable SchemaRegistry registry;
-    private final JsonAccessEvents json;
     private final GenericData model = new GenericData();
     private final Map<Schema, GenericDatumReader<GenericRecord>> readers = new ConcurrentHashMap<>();
 
-    RegistryAccessEvents(@Nullable SchemaRegistry registry, JsonAccessEvents json) {
+    RegistryAccessEvents(@Nullable SchemaRegistry registry) {
         this.registry = registry;
-        this.json = json;
         model.addLogicalTypeConversion(new TimeConversions.TimestampMicrosConversion());
         model.addLogicalTypeConversion(new TimeConversions.TimestampNanosConversion());
     }
@@ -44,7 +42,7 @@ final class RegistryAccessEvents {
     /** @throws SchemaUnavailableException if the registry cannot be asked now */
     Decoded<AccessEvent> decode(byte[] bytes) {
         if (bytes[HEADER_BYTES] == '{') {
-            return json.decode(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
+            return JsonAccessEvents.decode(Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length));
         }
         int id = ByteBuffer.wrap(bytes).getInt(1);
         if (registry == null) {
@@ -70,7 +68,7 @@ final class RegistryAccessEvents {
                     .read(
                             null,
                             DecoderFactory.get().binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null));
-            return json.decode(model.toString(found).getBytes(UTF_8));
+            return JsonAccessEvents.decode(model.toString(found).getBytes(UTF_8));
         } catch (IOException | RuntimeException e) { // foreign bytes lead Avro into any of its exceptions
             return Decoded.rejected(
                     RejectionReason.MALFORMED_AVRO, "the body is no record " + writer.getName() + ": " + e);
