@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** Counts commands and accesses, and adds the accesses to the log. Thread-safe; no customer or item in a label. */
 final class SidecarMetrics implements RequestLog {
@@ -63,24 +64,21 @@ final class SidecarMetrics implements RequestLog {
 
     /** Reports whether a home answers, and what waits for it. */
     void watch(PartitionId partition, Homes homes) {
-        Gauge.builder("foreshard.home.up", () -> homes.isDown(partition) ? 0 : 1)
-                .description("1 while a partition answers")
-                .tag("partition", partition.name())
-                .register(registry);
-        Gauge.builder("foreshard.home.queue", () -> homes.depth(partition))
-                .description("Operations that wait for a partition")
-                .tag("partition", partition.name())
-                .register(registry);
+        gauge("foreshard.home.up", "1 while a partition answers", partition, () -> homes.isDown(partition) ? 0 : 1);
+        gauge("foreshard.home.queue", "Operations that wait for a partition", partition, () -> homes.depth(partition));
     }
 
     /** Reports how this process's clock differs from those of the partitions. */
     void watch(ClockWatch clocks, Set<PartitionId> partitions) {
-        for (PartitionId partition : partitions) {
-            Gauge.builder("foreshard.clock.skew.seconds", () -> clocks.skewSeconds(partition))
-                    .description("By how much the clock here is ahead of a partition's")
-                    .tag("partition", partition.name())
-                    .register(registry);
-        }
+        String help = "By how much the clock here is ahead of a partition's";
+        partitions.forEach(id -> gauge("foreshard.clock.skew.seconds", help, id, () -> clocks.skewSeconds(id)));
+    }
+
+    private void gauge(String name, String help, PartitionId partition, Supplier<Number> value) {
+        Gauge.builder(name, value)
+                .description(help)
+                .tag("partition", partition.name())
+                .register(registry);
     }
 
     /** @param listener gets every read; must not block */

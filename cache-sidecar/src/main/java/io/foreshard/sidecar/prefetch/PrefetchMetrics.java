@@ -9,10 +9,10 @@ import java.util.function.ToDoubleFunction;
 /** Counts prefetches and their outcomes. Thread-safe. */
 final class PrefetchMetrics {
 
-    private final Counter hits;
-    private final Counter firstAccessHits;
-    private final Counter dropped;
-    private volatile PrefetchLedger.Counts counts = new PrefetchLedger.Counts(0, 0, 0, 0, 0);
+    final Counter hits;
+    final Counter firstAccessHits;
+    final Counter dropped;
+    volatile PrefetchLedger.Counts counts = new PrefetchLedger.Counts(0, 0, 0, 0, 0);
 
     PrefetchMetrics(MeterRegistry registry) {
         hits = counter(registry, "hits", "Reads answered by a prefetched copy");
@@ -33,21 +33,5 @@ final class PrefetchMetrics {
         FunctionCounter.builder("foreshard.prefetch." + name + ".items", this, self -> count.applyAsDouble(self.counts))
                 .description(help)
                 .register(registry);
-    }
-
-    void hit() {
-        hits.increment();
-    }
-
-    void firstAccessHit() {
-        firstAccessHits.increment();
-    }
-
-    void dropped() {
-        dropped.increment();
-    }
-
-    void counts(PrefetchLedger.Counts now) {
-        counts = now;
     }
 }

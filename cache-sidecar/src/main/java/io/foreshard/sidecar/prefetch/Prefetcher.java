@@ -37,6 +37,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +104,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     public void accessed(ItemCopy copy, Tier tier) {
         boolean hit = copy.isPrefetched() && tier == Tier.LOCAL_CACHE;
         if (hit) {
-            metrics.hit();
+            metrics.hits.increment();
         }
         if (hit && copy.isAwaited()) {
             add(new Outcome(copy.key(), true));
@@ -117,7 +118,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private void add(Outcome outcome) {
         if (!outcomes.offer(outcome)) {
-            metrics.dropped();
+            metrics.dropped.increment();
         }
     }
 
@@ -155,7 +156,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             });
         } else {
             missesInWork.decrementAndGet();
-            metrics.dropped();
+            metrics.dropped.increment();
         }
     }
 
@@ -172,15 +173,16 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                     .filter(candidate -> !next.containsKey(candidate.item()))
                     .toList();
             if (!candidates.isEmpty() && around.allowed().test(item)) {
-                considerIfFar(item, candidates, now);
+                ifFar(item, home -> consider(candidates, now));
             }
         });
     }
 
-    private void considerIfFar(ItemId used, List<RequestPrefetch.Candidate> candidates, long now) {
-        var unused = around.map().locate(used).thenAccept(home -> {
-            if (!isHere(home)) {
-                onOwnThread(() -> consider(candidates, now));
+    /** Continues on its own thread if the item's home is in another region. One that cannot be located now is given up. */
+    private void ifFar(ItemId item, Consumer<Home> then) {
+        var unused = around.map().locate(item).thenAccept(home -> {
+            if (around.homes().tierOf(home.partition()) != Tier.LOCAL_HOME) {
+                onOwnThread(() -> then.accept(home));
             }
         });
     }
@@ -220,15 +222,17 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private void tick() {
         long now = clock.millis();
         countOutcomes();
-        for (PrefetchSchedule.Planned planned : around.intake().due(now)) {
-            consider(planned);
+        for (PrefetchSchedule.Planned hint : around.intake().due(now)) {
+            ifFar(
+                    hint.item(),
+                    home -> weigh(around.onRequest().hinted(hint, clock.millis()), home, hint.expiresAtMillis()));
         }
         waiting.keySet().forEach(home -> dispatch(home, now));
         if (now - expiredAtMillis >= EXPIRE_MILLIS) {
             expiredAtMillis = now;
             ledger.expire(now);
         }
-        metrics.counts(ledger.counts());
+        metrics.counts = ledger.counts();
     }
 
     private void countOutcomes() {
@@ -248,22 +252,9 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         if (ledger.access(key)) {
             lookAhead(List.of(key));
             if (around.runs().begins(key)) {
-                metrics.firstAccessHit();
+                metrics.firstAccessHits.increment();
             }
         }
-    }
-
-    /** One that cannot be located now is given up. */
-    private void consider(PrefetchSchedule.Planned hint) {
-        var unused = around.map().locate(hint.item()).thenAccept(home -> {
-            if (!isHere(home)) {
-                onOwnThread(() -> weigh(around.onRequest().hinted(hint, clock.millis()), home, hint.expiresAtMillis()));
-            }
-        });
-    }
-
-    private boolean isHere(Home home) {
-        return around.homes().tierOf(home.partition()) == Tier.LOCAL_HOME;
     }
 
     private void enqueue(Fetch fetch, PartitionId home) {
@@ -272,7 +263,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             queue.add(fetch);
         } else {
             ledger.forget(fetch.wanted().key());
-            metrics.dropped();
+            metrics.dropped.increment();
         }
         // After the tasks that this thread has by now, so that all items of one request are fetched in one round trip.
         onOwnThread(() -> dispatch(home, clock.millis()));

@@ -97,7 +97,7 @@ final class Entries {
         if (length < HEAD || in.getByte(from) != '1') {
             return Found.NOTHING;
         }
-        Bytes token = Bytes.wrap(bytes(in, from + TOKEN_AT, TOKEN));
+        Bytes token = Bytes.wrap(ByteBufUtil.getBytes(in, from + TOKEN_AT, TOKEN));
         if (in.getByte(from + 1) != 'C') {
             return new Found(null, token);
         }
@@ -159,7 +159,7 @@ final class Entries {
     private static @Nullable ItemValue value(byte type, ByteBuf in, int from, int length) {
         return switch (type) {
             case 0 -> null;
-            case 1 -> new ItemValue.StringValue(Bytes.wrap(bytes(in, from, length)));
+            case 1 -> new ItemValue.StringValue(Bytes.wrap(ByteBufUtil.getBytes(in, from, length)));
             case 2 -> hash(in.slice(from, length));
             default -> throw new IllegalArgumentException("type " + type);
         };
@@ -177,11 +177,5 @@ final class Entries {
 
     private static Bytes readWithLength(ByteBuf in) {
         return Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
-    }
-
-    private static byte[] bytes(ByteBuf in, int from, int length) {
-        byte[] bytes = new byte[length];
-        in.getBytes(from, bytes);
-        return bytes;
     }
 }

@@ -6,6 +6,7 @@ import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.sidecar.resp.Reply;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -222,9 +223,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
         @Override
         public void value(ByteBuf in, int from, int length) {
-            byte[] value = new byte[Math.max(0, length)];
-            in.getBytes(from, value);
-            values.add(value);
+            values.add(ByteBufUtil.getBytes(in, from, Math.max(0, length)));
         }
 
         @Override
