@@ -50,6 +50,6 @@ public final class CacheSidecar implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return Service.run(() -> SidecarProcess.start(ForeshardConfiguration.load(config), new Region(region), clock));
+        return Service.run(() -> new SidecarProcess(ForeshardConfiguration.load(config), new Region(region), clock));
     }
 }

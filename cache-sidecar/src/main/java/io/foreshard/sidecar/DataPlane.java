@@ -37,7 +37,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Everything that answers requests, put together; what it is built on stays the caller's to close. Thread-safe. */
-final class DataPlane implements AutoCloseable {
+record DataPlane(
+        Foundations on,
+        LocalCache local,
+        Homes homes,
+        ReadPath reads,
+        Listings listings,
+        HomeCommands directory,
+        RespServer server)
+        implements AutoCloseable {
 
     /** 120 MB at most. If more than half as many items are in use, copies of other processes are sometimes not accepted. */
     private static final int FLOORS = 1 << 20;
@@ -51,14 +59,6 @@ final class DataPlane implements AutoCloseable {
 
     /** When what was on its way during a purge is purged. */
     private static final long PURGE_AGAIN_MILLIS = 700;
-
-    private final Foundations on;
-    private final LocalCache local;
-    private final Homes homes;
-    private final ReadPath reads;
-    private final Listings listings;
-    private final HomeCommands directory;
-    private final RespServer server;
 
     /**
      * What it is built on.
@@ -86,27 +86,27 @@ final class DataPlane implements AutoCloseable {
             InstantSource clock) {}
 
     /** Starts listening. */
-    DataPlane(SidecarSettings settings, SidecarConfiguration own, Foundations on) {
-        this.on = on;
-        Staleness staleness = staleness(settings);
-        local = new LocalCache(
+    static DataPlane start(SidecarSettings settings, SidecarConfiguration own, Foundations on) {
+        Staleness staleness = new Staleness(settings.stalenessBound(), Staleness.clockSkew(settings.stalenessBound()));
+        LocalCache local = new LocalCache(
                 settings.localCacheBytes(),
                 new Floors(FLOORS, staleness.clockSkew().toMillis()),
                 on.cacheable());
-        homes = new Homes(on.stores(), on.map(), homeSettings(settings, on), on.watermarks(), on.timer(), on.clock());
+        Homes homes =
+                new Homes(on.stores(), on.map(), homeSettings(settings, on), on.watermarks(), on.timer(), on.clock());
         ReadPath.Caches caches = new ReadPath.Caches(local, on.regional());
-        reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, on.shadows(), homes, on.clock());
+        ReadPath reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, on.shadows(), homes, on.clock());
         WritePath writes = new WritePath(local, on.regional(), on.shadows(), homes, on.clock());
         CommandRunner runner = new CommandRunner(
                 reads, writes, on.log(), on.clock(), settings.limits().outputBufferBytes());
-        listings = new Listings(on.stores(), homes::isDown);
+        Listings listings = new Listings(on.stores(), homes::isDown);
         SlowLog slowLog = new SlowLog(settings.slowLog(), on.clock());
-        directory = new HomeCommands(
+        HomeCommands directory = new HomeCommands(
                 on.map(),
                 on.addresses(),
                 (key, write, home, micros) -> on.log().reported(key, write, homes.tierOf(home.partition()), micros));
         Commands commands = new Commands(new Commands.Services(on.info(), listings::itemsOf, directory, slowLog));
-        server = new RespServer(
+        RespServer server = new RespServer(
                 own,
                 settings.limits(),
                 on.loops(),
@@ -114,11 +114,7 @@ final class DataPlane implements AutoCloseable {
         var unused = on.timer()
                 .scheduleWithFixedDelay(
                         server::refreshSecrets, SECRETS_CHECK_SECONDS, SECRETS_CHECK_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Clocks may differ by a tenth of the bound, at most a quarter second. */
-    static Staleness staleness(SidecarSettings settings) {
-        return new Staleness(settings.stalenessBound(), Staleness.clockSkew(settings.stalenessBound()));
+        return new DataPlane(on, local, homes, reads, listings, directory, server);
     }
 
     private static Homes.Settings homeSettings(SidecarSettings settings, Foundations on) {
@@ -144,26 +140,6 @@ final class DataPlane implements AutoCloseable {
         Predicate<Key> forbidden = on.cacheable().negate();
         local.purge(forbidden);
         on.regional().purge(globs, forbidden);
-    }
-
-    LocalCache local() {
-        return local;
-    }
-
-    Homes homes() {
-        return homes;
-    }
-
-    ReadPath reads() {
-        return reads;
-    }
-
-    HomeCommands directory() {
-        return directory;
-    }
-
-    RespServer server() {
-        return server;
     }
 
     @Override

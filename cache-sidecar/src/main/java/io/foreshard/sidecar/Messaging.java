@@ -1,38 +1,61 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.TimeScale;
+import io.foreshard.core.access.Staleness;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.RequestTrigger;
+import io.foreshard.schemas.Verdict;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.SchemaDirectory;
-import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
+import io.foreshard.sidecar.changes.ChangeFollower;
+import io.foreshard.sidecar.changes.ChangePublisher;
+import io.foreshard.sidecar.log.AccessLog;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Kafka as this process uses it: one producer, the schemas of others, followed topics. Not thread-safe. */
+/** All that this process writes to Kafka, with one producer, and follows there. Thread-safe. */
 final class Messaging {
 
     private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(5);
 
-    private final KafkaConfiguration kafka;
+    /** Of a requested migration. The write that needs it waits for seconds only, and the next one asks again. */
+    private static final Duration DEADLINE = Duration.ofMinutes(1);
+
+    private final ForeshardConfiguration configuration;
+    private final Region region;
     private final Map<String, String> client;
     private final InstantSource clock;
     private final Resources resources;
     private final SchemaDirectory schemas;
     private final ReliableProducer producer;
+    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
 
     /** Connects to nothing yet. */
-    Messaging(KafkaConfiguration kafka, Region region, InstantSource clock, Resources resources) {
-        this.kafka = kafka;
-        this.client = kafka.clientProperties(region);
+    Messaging(ForeshardConfiguration configuration, Region region, InstantSource clock, Resources resources) {
+        this.configuration = configuration;
+        this.region = region;
+        this.client = configuration.kafka().clientProperties(region);
         this.clock = clock;
         this.resources = resources;
         this.schemas = resources.add(new SchemaDirectory(client, name(Topic.SCHEMAS), SCHEMA_TIMEOUT));
@@ -51,20 +74,52 @@ final class Messaging {
                 properties, name(Topic.SCHEMAS), List.of(name(Topic.ACCESS_LOGS), name(Topic.ITEM_CHANGES)));
     }
 
-    String name(Topic topic) {
-        return kafka.name(topic);
+    private String name(Topic topic) {
+        return configuration.kafka().name(topic);
     }
 
-    Map<String, String> client() {
-        return client;
+    /** Sends in the background, until the resources are closed. */
+    AccessLog openAccessLog() {
+        int perSecond = configuration.sidecar().accessLogPerSecond();
+        return resources.add(
+                new AccessLog(producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond));
     }
 
-    SchemaSource schemas() {
-        return schemas;
+    ChangePublisher changePublisher(PartitionStore store) {
+        return new ChangePublisher(store, producer, name(Topic.ITEM_CHANGES), clock);
     }
 
-    ReliableProducer producer() {
-        return producer;
+    /** Asks executors to move an item that may not stay where it is. Requests carry event time. */
+    void requestMigration(ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed) {
+        TimeScale timeScale = configuration.timeScale();
+        Instant now = clock.instant();
+        MigrationRequest request = MigrationRequest.newBuilder()
+                .setId("policy-" + UUID.randomUUID())
+                .setCustomerId(item.customerId())
+                .setItemId(item.itemId())
+                .setSourcePartition(from.partition().name())
+                .setTargetPartition(to.name())
+                .setExpectedEpoch(from.epoch())
+                .setVerdict(Verdict.CONFIDENT)
+                .setTrigger(RequestTrigger.POLICY)
+                .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
+                .setDeadline(timeScale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
+                .setReason(reason)
+                .build();
+        String topic = name(Topic.MIGRATION_REQUESTS);
+        var message = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), codec.encode(request));
+        var unused = producer.send(message, (metadata, failure) -> {
+            if (failure != null) {
+                ifFailed.accept(failure);
+            }
+        });
+    }
+
+    /** Applies the change logs of all partitions to the targets, in the background. */
+    void followChanges(ChangeFollower.Targets targets) {
+        Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
+        var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);
+        Thread unused = resources.thread("change-follower", follower);
     }
 
     /** Passes the records of the topic to the handler, in the background. */

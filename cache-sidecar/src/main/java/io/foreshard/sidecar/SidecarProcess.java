@@ -11,6 +11,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.access.Staleness;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
@@ -38,7 +39,6 @@ import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.sidecar.changes.ChangeFollower;
-import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.items.HomeMap;
@@ -47,7 +47,6 @@ import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Watermarks;
-import io.foreshard.sidecar.log.AccessLog;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.sidecar.prefetch.HintIntake;
@@ -125,17 +124,7 @@ final class SidecarProcess implements Service {
      * @throws IllegalStateException if a port is taken
      * @throws IllegalArgumentException if the region has no sidecar
      */
-    static SidecarProcess start(ForeshardConfiguration configuration, Region region) throws InterruptedException {
-        return start(configuration, region, InstantSource.system());
-    }
-
-    /** With another clock than the host's. */
-    static SidecarProcess start(ForeshardConfiguration configuration, Region region, InstantSource clock)
-            throws InterruptedException {
-        return new SidecarProcess(configuration, region, clock);
-    }
-
-    private SidecarProcess(ForeshardConfiguration configuration, Region region, InstantSource clock)
+    SidecarProcess(ForeshardConfiguration configuration, Region region, InstantSource clock)
             throws InterruptedException {
         this.clock = clock;
         this.configuration = configuration;
@@ -150,8 +139,8 @@ final class SidecarProcess implements Service {
         configuration.partitions().forEach(this::openStore);
         etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
         map = resources.add(new ShardMapReader(etcd, configuration.shardMap().localEntries()));
-        messaging = new Messaging(configuration.kafka(), region, clock, resources);
-        metrics = new SidecarMetrics(accessLog(), clock);
+        messaging = new Messaging(configuration, region, clock, resources);
+        metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
         awaitRule();
         FirstContact.initialize(stores.values(), map.rule().orElseThrow(), FIRST_CONTACT);
@@ -167,7 +156,7 @@ final class SidecarProcess implements Service {
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
         SharedRequestPrefetch onRequest =
                 new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
-        followChanges(watermarks, regional, onRequest);
+        messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written));
         watch(watermarks);
         policies.listen(plane::purge);
         messaging.follow(
@@ -189,15 +178,6 @@ final class SidecarProcess implements Service {
         Endpoint at = partition.endpointFrom(region);
         addresses.put(
                 id, new HomeCommands.Address(partition.region().name(), at.host(), at.port(), partition.database()));
-    }
-
-    private AccessLog accessLog() {
-        return resources.add(new AccessLog(
-                messaging.producer(),
-                messaging.name(Topic.ACCESS_LOGS),
-                region,
-                configuration.timeScale(),
-                configuration.sidecar().accessLogPerSecond()));
     }
 
     private void serveHealth() {
@@ -242,7 +222,7 @@ final class SidecarProcess implements Service {
 
     private DataPlane dataPlane(
             Watermarks watermarks, HomeMap homes, RegionalCache regional, Shadows shadows, RegionPolicies policies) {
-        return resources.add(new DataPlane(
+        return resources.add(DataPlane.start(
                 configuration.sidecar(),
                 own,
                 new DataPlane.Foundations(
@@ -269,7 +249,7 @@ final class SidecarProcess implements Service {
                 new AllowedHomes(topology),
                 new CustomerAssignments(etcd, stores),
                 stores,
-                new PolicyMigrations(messaging, configuration.timeScale(), clock)));
+                messaging::requestMigration));
         var unused = timer.scheduleWithFixedDelay(firstHomes::recover, 0, RECOVER_SECONDS, TimeUnit.SECONDS);
         return firstHomes;
     }
@@ -316,18 +296,6 @@ final class SidecarProcess implements Service {
         }
     }
 
-    private void followChanges(Watermarks watermarks, RegionalCache regional, SharedRequestPrefetch onRequest) {
-        Thread unused = resources.thread(
-                "change-follower",
-                new ChangeFollower(
-                        messaging.client(),
-                        messaging.name(Topic.ITEM_CHANGES),
-                        new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written),
-                        DataPlane.staleness(configuration.sidecar()).clockSkew(),
-                        messaging.schemas(),
-                        clock));
-    }
-
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
     private void publishChanges(DefaultRule rule) {
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
@@ -336,14 +304,14 @@ final class SidecarProcess implements Service {
             PartitionWork.Publishing publishing = localStores.containsKey(id)
                     ? new PartitionWork.Publishing(
                             new Election(etcd, lease, "change-publisher-" + id, candidate),
-                            new ChangePublisher(store, messaging.producer(), messaging.name(Topic.ITEM_CHANGES), clock))
+                            messaging.changePublisher(store))
                     : null;
             new PartitionWork(store, rule, publishing).start(resources);
         });
     }
 
     private void compareClocks(Watermarks watermarks) {
-        Duration limit = DataPlane.staleness(configuration.sidecar()).clockSkew();
+        Duration limit = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         ClockWatch watch = new ClockWatch(stores.values(), limit, clock, watermarks::compareClocks);
         watch.run();
         metrics.watch(watch, stores.keySet());

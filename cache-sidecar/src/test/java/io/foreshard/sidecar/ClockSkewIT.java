@@ -38,8 +38,7 @@ class ClockSkewIT {
     }
 
     private static SidecarProcess start(SidecarWorld world, Duration ahead) throws InterruptedException {
-        return SidecarProcess.start(
-                world.configuration(), EU, () -> Instant.now().plus(ahead));
+        return new SidecarProcess(world.configuration(), EU, () -> Instant.now().plus(ahead));
     }
 
     private static void timesToLiveAreThoseOfTheHome(SidecarProcess writer, SidecarProcess reader) throws IOException {

@@ -89,7 +89,7 @@ final class ModelSidecar implements AutoCloseable {
                 return locate(item);
             }
         };
-        plane = new DataPlane(
+        plane = DataPlane.start(
                 configuration.sidecar(),
                 configuration.sidecar(EU).orElseThrow(),
                 new DataPlane.Foundations(

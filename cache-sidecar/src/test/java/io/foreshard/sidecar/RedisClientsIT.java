@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +37,13 @@ class RedisClientsIT {
     static void start() throws Exception {
         world = new SidecarWorld();
         Duration patient = Duration.ofMinutes(1); // every customer of the benchmark is a first read of the map
-        sidecar = SidecarProcess.start(
+        sidecar = new SidecarProcess(
                 world.document()
                         .set("sidecar.requestTimeout", patient)
                         .set("shardMap.operationRetryWindow", "2m")
                         .toConfiguration(Map.of()),
-                SidecarWorld.EU);
+                SidecarWorld.EU,
+                InstantSource.system());
         port = sidecar.plane().server().address().getPort();
         try (RawConnection connection = new RawConnection(port)) {
             SidecarWorld.await(

@@ -27,6 +27,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -205,8 +206,10 @@ class SidecarProcessIT {
         int eu1 =
                 URI.create(world.postgres.jdbcUrl().substring("jdbc:".length())).getPort();
         int http = SidecarWorld.freePort();
-        try (SidecarProcess second = SidecarProcess.start(
-                        document.set("sidecars.us-east.metricsPort", http).toConfiguration(Map.of()), SidecarWorld.US);
+        try (SidecarProcess second = new SidecarProcess(
+                        document.set("sidecars.us-east.metricsPort", http).toConfiguration(Map.of()),
+                        SidecarWorld.US,
+                        InstantSource.system());
                 RawConnection connection = connect(second)) {
             assertEquals(
                     "{\"partition\":\"eu-1\",\"epoch\":1,\"region\":\"eu-west\",\"host\":\"127.0.0.1\",\"port\":" + eu1

@@ -32,6 +32,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -155,7 +156,7 @@ final class SidecarWorld implements AutoCloseable {
     }
 
     SidecarProcess start(Region region) throws InterruptedException {
-        return SidecarProcess.start(configuration(), region);
+        return new SidecarProcess(configuration(), region, InstantSource.system());
     }
 
     PartitionStore store(PartitionId id) {
