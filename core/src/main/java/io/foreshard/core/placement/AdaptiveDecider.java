@@ -129,21 +129,20 @@ final class AdaptiveDecider implements PlacementDecider {
         AccessCosts prices = intake.prices(item);
         long lead = leadMillis();
         long from = now.toEpochMilli() + lead;
-        DemandOutlook outlook = new DemandOutlook(item.demand(), item.regions, prices, from);
-        int planned = outlook.plan().choose(item.virtual.placeOf(Rule.PLAN));
-        Situation situation =
-                new Situation(trigger == MoveTrigger.FORECAST, now.toEpochMilli(), outlook.plan(), prices);
+        HorizonPlan plan = new HorizonPlan(item.demand(), item.regions, prices, from);
+        int planned = plan.choose(item.virtual.placeOf(Rule.PLAN));
+        Situation situation = new Situation(trigger == MoveTrigger.FORECAST, now.toEpochMilli(), plan, prices);
         int learned = learned(item, trigger, situation);
         item.virtual.wander(planned, learned, now.toEpochMilli(), prices, population);
         boolean[] places = item.virtual.wandererPlaces();
         places[item.homeIndex()] = true;
-        item.quietUntil = outlook.slotStart(outlook.plan().quietSlots(places)) - lead;
+        item.quietUntil = plan.slotStart(plan.quietSlots(places)) - lead;
         int target = item.virtual.chosen();
         List<PlacementDecision> decisions = new ArrayList<>();
         if (target != item.homeIndex()) {
-            decisions.add(move(item, outlook, target, trigger, now));
+            decisions.add(move(item, plan, target, trigger, now));
         }
-        prefetch(item, outlook, decisions, now);
+        prefetch(item, plan, decisions, now);
         return decisions;
     }
 
@@ -154,8 +153,7 @@ final class AdaptiveDecider implements PlacementDecider {
         return asked && item.run.known() ? item.learned.decide(item, situation, place, population) : place;
     }
 
-    private PlacementDecision move(
-            ItemPlacement item, DemandOutlook outlook, int target, MoveTrigger trigger, Instant now) {
+    private PlacementDecision move(ItemPlacement item, HorizonPlan plan, int target, MoveTrigger trigger, Instant now) {
         Region region = item.regions.region(target);
         boolean there = item.run.known() && item.run.region() == target;
         Optional<String> refusal =
@@ -167,10 +165,10 @@ final class AdaptiveDecider implements PlacementDecider {
         AccessCosts prices = intake.prices(item);
         ExpectedBenefit benefit = there
                 ? benefits.ofRun(item, prices.access(home, target), prices.move())
-                : benefits.ofPlan(item, outlook, home, target, prices.move());
+                : benefits.ofPlan(item, plan, home, target, prices.move());
         Instant arrival = there && isGoingOn(item, trigger, now)
                 ? null
-                : Instant.ofEpochMilli(outlook.slotStart(outlook.arrivalSlot(target)));
+                : Instant.ofEpochMilli(plan.slotStart(plan.arrivalSlot(target)));
         Instant deadline = deadline(now, arrival);
         Verdict verdict = there || benefit.lowerMillis() > 0 ? Verdict.CONFIDENT : Verdict.PROBATION;
         if (verdict == Verdict.CONFIDENT) {
@@ -227,8 +225,8 @@ final class AdaptiveDecider implements PlacementDecider {
     }
 
     /** Hints the region that is the likeliest to ask before the copy expires, is not the home nor about to be, and is not in use already. */
-    private void prefetch(ItemPlacement item, DemandOutlook outlook, List<PlacementDecision> decisions, Instant now) {
-        long from = outlook.slotStart(0);
+    private void prefetch(ItemPlacement item, HorizonPlan plan, List<PlacementDecision> decisions, Instant now) {
+        long from = plan.slotStart(0);
         long until = from + settings.prefetchTimeToLive().toMillis();
         int best = -1;
         double most = 0;

@@ -40,13 +40,13 @@ final class BenefitEstimator {
     }
 
     /** Benefit of being at the target for the stay that the plan foresees. */
-    ExpectedBenefit ofPlan(ItemPlacement item, DemandOutlook outlook, int home, int target, double moveCost) {
+    ExpectedBenefit ofPlan(ItemPlacement item, HorizonPlan plan, int home, int target, double moveCost) {
         ExpectedDemand demand = item.demand();
-        int stay = outlook.plan().stay(target);
-        double planned = outlook.plan().costOfBeing(home, stay) - outlook.plan().costOfBeing(target, stay);
+        int stay = plan.stay(target);
+        double planned = plan.costOfBeing(home, stay) - plan.costOfBeing(target, stay);
         double saved = planned * population.trust(item.regions.region(target));
-        double there = outlook.expected(target, stay);
-        double here = outlook.expected(home, stay);
+        double there = plan.expected(target, stay);
+        double here = plan.expected(home, stay);
         double count = there + here;
         double deviation = Math.sqrt(count
                 + there * there * demand.uncertainty(item.regions.region(target))

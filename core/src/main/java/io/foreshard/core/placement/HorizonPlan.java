@@ -1,9 +1,10 @@
 package io.foreshard.core.placement;
 
+import io.foreshard.core.forecast.ExpectedDemand;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * The cheapest way to be placed over the coming hours, given the expected accesses in each slot: backward dynamic
+ * The expected accesses of one item in each of the coming hours, and the cheapest way to be placed over them: backward dynamic
  * programming over (slot, home). Costs in mean round trips. Immutable once made.
  *
  * <p>Time O(slots × regions²).
@@ -13,6 +14,14 @@ final class HorizonPlan {
     /** Share of a move's price that it must save, as far as the plan sees, for the item to be looked at. */
     private static final double WORTH_A_LOOK = 0.25;
 
+    /** Hours planned ahead. */
+    private static final int SLOTS = 48;
+
+    private static final long HOUR_MILLIS = 3_600_000L;
+
+    /** Expected accesses, a row of slots for each region. */
+    private final double[] demand;
+
     /** By slot, one more than there are, and home: {@link #at}. */
     private final double[] remaining;
 
@@ -21,24 +30,32 @@ final class HorizonPlan {
 
     private final double moveCost;
     private final int regions;
-    private final int slots;
+    private final long startMillis;
 
-    /**
-     * @param demand expected accesses, a row of slots for each region
-     * @param prices of accesses and moves
-     */
-    HorizonPlan(double[] demand, AccessCosts prices) {
+    /** A plan over {@value #SLOTS} hours, including the rest of the one under way at the given event time. */
+    HorizonPlan(ExpectedDemand expected, RegionTable table, AccessCosts prices, long startMillis) {
         this.regions = prices.regions();
         this.moveCost = prices.move();
-        this.slots = demand.length / regions;
-        this.slotCosts = slotCosts(demand, prices);
+        this.startMillis = startMillis;
+        this.demand = new double[regions * SLOTS];
+        for (int region = 0; region < regions; region++) {
+            for (int slot = 0; slot < SLOTS; slot++) {
+                demand[region * SLOTS + slot] =
+                        expected.between(table.region(region), slotStart(slot), slotStart(slot + 1));
+            }
+        }
+        this.slotCosts = slotCosts(prices);
         this.remaining = new double[demand.length + regions];
+        solve();
+    }
+
+    private void solve() {
         double least = 0;
-        for (int slot = slots - 1; slot >= 0; slot--) {
+        for (int slot = SLOTS - 1; slot >= 0; slot--) {
             double jump = least + moveCost;
             least = Double.POSITIVE_INFINITY;
             int at = at(slot, 0);
-            for (int cost = slot; cost < slotCosts.length; cost += slots) {
+            for (int cost = slot; cost < slotCosts.length; cost += SLOTS) {
                 remaining[at] = slotCosts[cost] + Math.min(remaining[at + regions], jump);
                 least = Math.min(least, remaining[at]);
                 at++;
@@ -48,6 +65,28 @@ final class HorizonPlan {
 
     private int at(int slot, int home) {
         return slot * regions + home;
+    }
+
+    /** Event time at which a slot begins. */
+    long slotStart(int slot) {
+        return slot == 0 ? startMillis : (Math.floorDiv(startMillis, HOUR_MILLIS) + slot) * HOUR_MILLIS;
+    }
+
+    /** The first slot in which at least half an access, or the most that any slot has, is expected from a region. */
+    int arrivalSlot(int region) {
+        double most = StatUtils.max(demand, region * SLOTS, SLOTS);
+        double enough = Math.min(0.5, most);
+        for (int slot = 0; slot < SLOTS; slot++) {
+            if (demand[region * SLOTS + slot] >= enough && most > 0) {
+                return slot;
+            }
+        }
+        return SLOTS - 1;
+    }
+
+    /** Accesses expected from a region in the first slots. */
+    double expected(int region, int slots) {
+        return StatUtils.sum(demand, region * SLOTS, slots);
     }
 
     /** Where to be from the first slot on, given where one is: a move only if it beats deciding a slot later. */
@@ -72,7 +111,7 @@ final class HorizonPlan {
      */
     int quietSlots(boolean[] occupied) {
         int slot = 1;
-        while (slot < slots / 2 && isQuiet(slot, occupied)) {
+        while (slot < SLOTS / 2 && isQuiet(slot, occupied)) {
             slot++;
         }
         return slot;
@@ -90,20 +129,20 @@ final class HorizonPlan {
 
     /** Slots that the cheapest way stays at the target, counted from the first. */
     int stay(int target) {
-        for (int slot = 1; slot < slots; slot++) {
+        for (int slot = 1; slot < SLOTS; slot++) {
             if (least(slot) + moveCost < remaining[at(slot, target)] - 1e-9) {
                 return slot;
             }
         }
-        return slots;
+        return SLOTS;
     }
 
     /** Expected cost of being at one place for the first slots. */
     double costOfBeing(int home, int firstSlots) {
-        return StatUtils.sum(slotCosts, home * slots, firstSlots);
+        return StatUtils.sum(slotCosts, home * SLOTS, firstSlots);
     }
 
-    private double[] slotCosts(double[] demand, AccessCosts prices) {
+    private double[] slotCosts(AccessCosts prices) {
         double[] sums = new double[demand.length];
         for (int home = 0; home < regions; home++) {
             for (int from = 0; from < regions; from++) {
@@ -111,8 +150,8 @@ final class HorizonPlan {
                 if (price == 0) {
                     continue;
                 }
-                int offset = (from - home) * slots;
-                for (int at = home * slots; at < (home + 1) * slots; at++) {
+                int offset = (from - home) * SLOTS;
+                for (int at = home * SLOTS; at < (home + 1) * SLOTS; at++) {
                     sums[at] += demand[at + offset] * price;
                 }
             }

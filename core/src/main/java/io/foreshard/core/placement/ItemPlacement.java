@@ -36,7 +36,7 @@ public final class ItemPlacement {
     private ExpectedDemand demand = ExpectedDemand.NONE;
 
     final RegionTable regions = new RegionTable();
-    final VirtualPlacements virtual = new VirtualPlacements(0);
+    final VirtualPlacements virtual = new VirtualPlacements();
     final RunProgress run = new RunProgress();
     final Candidacy candidacy = new Candidacy();
     final MoveState moves = new MoveState();

@@ -26,24 +26,20 @@ final class LearnedRule {
     private static final double TICK_LESSONS = 200;
     private static final double MIN_ACCESSES_FOR_TICKS = 20;
     private static final double HOPELESS = 0.5;
-    private static final double TICK_FADE = 0.95;
-    private static final double TICK_PRIOR = 2;
 
-    final RunHistory history = new RunHistory();
+    final MoveInputs moveInputs = new MoveInputs();
     private final List<Comparison> comparisons = new ArrayList<>();
-    private double tickCosts;
-    private double ticks;
 
     /** The index gets another region. */
     void forget(int region, int replacement) {
-        history.forget(region);
+        moveInputs.forget(region);
         comparisons.forEach(comparison -> comparison.forget(region, replacement));
         comparisons.removeIf(Comparison::isOver);
     }
 
     /** Books the accesses by which a run has grown. */
     void book(Growth growth, AccessCosts prices, Population population) {
-        history.grow(growth);
+        moveInputs.grow(growth);
         comparisons.forEach(comparison -> comparison.serve(growth, prices));
         learn(population);
     }
@@ -56,8 +52,7 @@ final class LearnedRule {
                         .movePrices(comparison.atTick)
                         .add(MoveFeatures.of(comparison.inputs), comparison.difference());
                 if (comparison.atTick) {
-                    ticks = ticks * TICK_FADE + 1;
-                    tickCosts = tickCosts * TICK_FADE + comparison.difference();
+                    moveInputs.bookTick(comparison.difference());
                 }
                 each.remove();
             }
@@ -75,7 +70,7 @@ final class LearnedRule {
         learn(population);
         open(choice, place);
         if (!now.tick()) {
-            open(choice, history.lastOr(place));
+            open(choice, moveInputs.lastOr(place));
             open(choice, item.virtual.home());
         }
         return choice.next(place);
@@ -141,16 +136,14 @@ final class LearnedRule {
 
         float[] inputs(int place) {
             if (inputs[place] == null) {
-                inputs[place] = MoveInputs.of(item, now, place, target, tickCosts / (ticks + TICK_PRIOR));
+                inputs[place] = moveInputs.of(item, now, place, target);
             }
             return inputs[place];
         }
     }
 
     void writeTo(DataOutput out) throws IOException {
-        history.writeTo(out);
-        out.writeDouble(tickCosts);
-        out.writeDouble(ticks);
+        moveInputs.writeTo(out);
         out.writeByte(comparisons.size());
         for (Comparison comparison : comparisons) {
             comparison.writeTo(out);
@@ -158,9 +151,7 @@ final class LearnedRule {
     }
 
     void readFrom(DataInput in) throws IOException {
-        history.readFrom(in);
-        tickCosts = in.readDouble();
-        ticks = in.readDouble();
+        moveInputs.readFrom(in);
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             comparisons.add(Comparison.readFrom(in));
         }

@@ -52,7 +52,7 @@ record RunIntake(RegionPrices regionPrices, Duration moveTime, Population popula
             grow(item, region, from, end, before, previous.length());
         }
         if (progress.end(region, start, end, previous.length())) {
-            item.learned.history.end(region, previous.length(), end);
+            item.learned.moveInputs.endRun(region, previous.length(), end);
             boolean home = region == item.virtual.home();
             item.dwell.add(home, previous.length(), DwellTable.ITEM_FADE);
             population.dwell.add(home, previous.length(), Population.RUN_FADE);

@@ -29,7 +29,7 @@ final class VirtualPlacements {
     private static final int CHOSEN = TRACKS - 1;
     private static final int WANDERERS = WANDERING.length + FOLLOWERS + 1;
 
-    /** Where each track has decided to be. */
+    /** Where each track has decided to be; at first in region 0, the item's first home. */
     private final int[] places = new int[TRACKS];
     /** Where it was before that. */
     private final int[] before = new int[TRACKS];
@@ -44,11 +44,6 @@ final class VirtualPlacements {
     private final Guard guard = new Guard();
     private float accesses;
     private long observedUntil;
-
-    VirtualPlacements(int home) {
-        Arrays.fill(places, home);
-        Arrays.fill(before, home);
-    }
 
     int placeOf(Rule rule) {
         return places[rule.index()];

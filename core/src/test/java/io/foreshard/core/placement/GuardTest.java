@@ -45,7 +45,7 @@ class GuardTest {
 
     @Test
     void anItemUnlikeAllOthersIsNotLedAstrayByThem() {
-        VirtualPlacements virtual = new VirtualPlacements(0);
+        VirtualPlacements virtual = new VirtualPlacements();
         Population population = followers();
         double own = 0;
         double safe = 0;
@@ -68,7 +68,7 @@ class GuardTest {
     /** While old logs are read there are no forecasts: the plan stays where it is, and would look bad beside the others. */
     @Test
     void withoutForecastsNoRuleGetsAReputation() {
-        VirtualPlacements virtual = new VirtualPlacements(0);
+        VirtualPlacements virtual = new VirtualPlacements();
         Population population = new Population();
         for (int i = 0; i < 1_000; i++) {
             long now = (i + 1) * MINUTE;
