@@ -30,10 +30,22 @@ final class FetchBudget {
     private final Rate rate;
     private final Map<Region, Bucket> byRegion = new HashMap<>();
 
-    private static final class Bucket {
-        private double items;
-        private double bytes;
+    /** Full at first. */
+    private final class Bucket {
+        private double items = rate.itemsPerSecond();
+        private double bytes = rate.bytesPerSecond();
         private long filledAt;
+
+        Bucket(long now) {
+            filledAt = now;
+        }
+
+        void refill(long now) {
+            double seconds = (double) Math.max(0, now - filledAt) / MILLIS_PER_SECOND;
+            items = Math.min(rate.itemsPerSecond(), items + seconds * rate.itemsPerSecond());
+            bytes = Math.min(rate.bytesPerSecond(), bytes + seconds * rate.bytesPerSecond());
+            filledAt = Math.max(now, filledAt);
+        }
     }
 
     FetchBudget(Rate rate) {
@@ -42,8 +54,8 @@ final class FetchBudget {
 
     /** Whether one more item of so many bytes may be fetched from there now; if so it is paid. */
     boolean take(Region from, long bytes, long now) {
-        Bucket bucket = byRegion.computeIfAbsent(from, unseen -> full(now));
-        refill(bucket, now);
+        Bucket bucket = byRegion.computeIfAbsent(from, unseen -> new Bucket(now));
+        bucket.refill(now);
         boolean affordable = bucket.items >= 1 && bucket.bytes >= Math.min((double) bytes, rate.bytesPerSecond());
         if (affordable) {
             bucket.items--;
@@ -58,20 +70,5 @@ final class FetchBudget {
         if (bucket != null) {
             bucket.bytes = Math.min(rate.bytesPerSecond(), bucket.bytes - moreBytes);
         }
-    }
-
-    private Bucket full(long now) {
-        Bucket bucket = new Bucket();
-        bucket.items = rate.itemsPerSecond();
-        bucket.bytes = rate.bytesPerSecond();
-        bucket.filledAt = now;
-        return bucket;
-    }
-
-    private void refill(Bucket bucket, long now) {
-        double seconds = (double) Math.max(0, now - bucket.filledAt) / MILLIS_PER_SECOND;
-        bucket.items = Math.min(rate.itemsPerSecond(), bucket.items + seconds * rate.itemsPerSecond());
-        bucket.bytes = Math.min(rate.bytesPerSecond(), bucket.bytes + seconds * rate.bytesPerSecond());
-        bucket.filledAt = Math.max(now, bucket.filledAt);
     }
 }

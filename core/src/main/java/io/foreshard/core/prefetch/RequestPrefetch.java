@@ -3,7 +3,11 @@ package io.foreshard.core.prefetch;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What one region fetches on a request itself: with the item asked for come those that its customer is likely to ask for next. The
@@ -16,11 +20,20 @@ public final class RequestPrefetch {
     /** Reckoned with for an item whose size was never seen. */
     static final long UNSEEN_BYTES = 1024;
 
+    /** Of a customer, beside its name and habit. */
+    private static final int ENTRY_BYTES = 130;
+
     private final Region here;
     private final Topology topology;
     private final Settings settings;
-    private final Habits habits;
     private final FetchBudget budget;
+    private final Outcomes usualPairs = new Outcomes(500);
+    private final Outcomes usualHints = new Outcomes(20);
+
+    /** By customer, the least recently seen one first. */
+    private final Map<String, Habit> habits = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long habitBytes;
 
     /**
      * @param holdMillis how long caches keep a copy at least
@@ -71,14 +84,13 @@ public final class RequestPrefetch {
         this.here = here;
         this.topology = topology;
         this.settings = settings;
-        this.habits = new Habits(settings.habitBytes());
         this.budget = new FetchBudget(new FetchBudget.Rate(settings.itemsPerSecond(), settings.bytesPerSecond()));
     }
 
     /** The item was asked for and no copy kept from an earlier request could answer. What may come next, the likeliest first. */
     public List<Candidate> used(ItemId item, long now) {
         String customer = item.customerId();
-        return habits.with(
+        return withHabit(
                 customer,
                 habit -> habit.used(item.itemId(), now, settings.holdMillis()).stream()
                         .map(next -> new Candidate(
@@ -96,13 +108,13 @@ public final class RequestPrefetch {
      * @param until when a copy fetched now would be dropped
      */
     public Candidate hinted(ItemId item, double probability, long now, long until) {
-        double cameTrue = habits.with(item.customerId(), habit -> habit.hinted(item.itemId(), now, until));
+        double cameTrue = withHabit(item.customerId(), habit -> habit.hinted(item.itemId(), now, until));
         return new Candidate(item, Math.min(probability, cameTrue), UNSEEN_BYTES, true);
     }
 
     /** The item was written, here or elsewhere. */
     public void written(ItemId item, long now) {
-        var unused = habits.with(item.customerId(), habit -> {
+        var unused = withHabit(item.customerId(), habit -> {
             habit.written(item.itemId(), now);
             return item;
         });
@@ -124,8 +136,8 @@ public final class RequestPrefetch {
     public void fetched(Candidate candidate, Region home, long bytes) {
         budget.charge(home, bytes - candidate.bytes());
         ItemId item = candidate.item();
-        if (habits.knows(item.customerId())) {
-            var unused = habits.with(item.customerId(), habit -> {
+        if (habits.containsKey(item.customerId())) {
+            var unused = withHabit(item.customerId(), habit -> {
                 habit.sized(item.itemId(), (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytes)));
                 return item;
             });
@@ -134,11 +146,40 @@ public final class RequestPrefetch {
 
     /** Customers it remembers. */
     public int customers() {
-        return habits.customers();
+        return habits.size();
     }
 
     /** Bytes of memory for what is learned, about. */
     public long habitBytes() {
-        return habits.bytes();
+        return habitBytes;
+    }
+
+    /** Works on a customer's habit, a new one if the customer is not known. */
+    private <T> T withHabit(String customer, Function<Habit, T> work) {
+        Habit habit = habits.get(customer);
+        int before = habit == null ? 0 : habit.weight();
+        if (habit == null) {
+            habit = new Habit(usualPairs, usualHints);
+            habits.put(customer, habit);
+            habitBytes += entryBytes(customer);
+        }
+        T result = work.apply(habit);
+        habitBytes += habit.weight() - before;
+        trim();
+        return result;
+    }
+
+    /** Evicts customers while their habits take more than the bound; the one at hand is kept in any case. */
+    private void trim() {
+        Iterator<Map.Entry<String, Habit>> eldest = habits.entrySet().iterator();
+        while (habitBytes > settings.habitBytes() && habits.size() > 1) {
+            Map.Entry<String, Habit> forgotten = eldest.next();
+            habitBytes -= entryBytes(forgotten.getKey()) + forgotten.getValue().weight();
+            eldest.remove();
+        }
+    }
+
+    private static int entryBytes(String customer) {
+        return ENTRY_BYTES + 2 * customer.length();
     }
 }
