@@ -2,6 +2,8 @@ package io.foreshard.stack.demo;
 
 import io.foreshard.stack.demo.DemoResult.Prefetch;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 
 /**
  * All that was seen during the replay. Immutable.
@@ -12,7 +14,7 @@ import java.util.List;
  * @param served what the sidecars logged
  * @param observations what the client saw
  * @param moves what became of each migration request
- * @param prefetches the counters of all sidecars over time, oldest first
+ * @param prefetches the counters of all sidecars together, by event time
  */
 record DemoEvidence(
         long seed,
@@ -21,20 +23,17 @@ record DemoEvidence(
         List<ServedAccess> served,
         List<Observation> observations,
         List<MoveObserved> moves,
-        List<PrefetchSample> prefetches) {
-
-    /** Counters of all sidecars together at one event time. */
-    record PrefetchSample(long eventMillis, long fetched, long hits, long beforeFirstAccess, long wasted) {}
+        NavigableMap<Long, Prefetch> prefetches) {
 
     /** What was counted between two event times. */
     Prefetch prefetched(long fromMillis, long toMillis) {
-        PrefetchSample from = at(fromMillis);
-        PrefetchSample to = at(toMillis);
+        Prefetch from = at(fromMillis);
+        Prefetch to = at(toMillis);
         return new Prefetch(
-                to.fetched - from.fetched,
-                to.hits - from.hits,
-                to.beforeFirstAccess - from.beforeFirstAccess,
-                to.wasted - from.wasted);
+                to.fetched() - from.fetched(),
+                to.hits() - from.hits(),
+                to.beforeFirstAccess() - from.beforeFirstAccess(),
+                to.wasted() - from.wasted());
     }
 
     /** What was counted over the last half. */
@@ -51,9 +50,8 @@ record DemoEvidence(
         return (startMillis + endMillis) / 2;
     }
 
-    private PrefetchSample at(long eventMillis) {
-        return prefetches.stream()
-                .filter(sample -> sample.eventMillis() <= eventMillis)
-                .reduce(new PrefetchSample(0, 0, 0, 0, 0), (earlier, later) -> later);
+    private Prefetch at(long eventMillis) {
+        Map.Entry<Long, Prefetch> latest = prefetches.floorEntry(eventMillis);
+        return latest == null ? new Prefetch(0, 0, 0, 0) : latest.getValue();
     }
 }

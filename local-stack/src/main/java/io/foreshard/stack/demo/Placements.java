@@ -10,6 +10,7 @@ import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.stack.demo.DemoResult.Placement;
 import io.foreshard.stack.whatif.Access;
 import io.foreshard.stack.whatif.CheapestWay;
+import io.foreshard.stack.whatif.ItemPlaces;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -45,6 +46,7 @@ final class Placements {
     /** Those that a copy in their region answers. */
     private final Set<Access> cached = Collections.newSetFromMap(new IdentityHashMap<>());
 
+    /** Of the items' values, in bytes. */
     private final Map<ItemId, Double> sizes;
 
     /**
@@ -116,7 +118,7 @@ final class Placements {
 
     /** The run itself: a client that waited for a round trip has paid it, wherever its answer came from in the end. */
     Placement measured() {
-        Traffic traffic = traffic((access, home) -> slow.contains(access));
+        Traffic traffic = new Traffic((access, home) -> slow.contains(access));
         Deque<MoveObserved> moves = evidence.moves().stream()
                 .filter(move -> move.committed() && customers.test(move.item().customerId()))
                 .sorted(Comparator.comparingLong(MoveObserved::committedEventMillis))
@@ -145,14 +147,14 @@ final class Placements {
 
     /** Every item stays in the region of its first access. */
     Placement firstRegion() {
-        Traffic traffic = traffic(this::waits);
+        Traffic traffic = new Traffic(this::waits);
         accesses.forEach(traffic::serve);
         return traffic.sum(0, 0, 0);
     }
 
     /** Every item follows its last access; a move takes as long as the median one of the run. */
     Placement followLast() {
-        Traffic traffic = traffic(this::waits);
+        Traffic traffic = new Traffic(this::waits);
         long moveMillis = moveMillis();
         Deque<Access> moves = new ArrayDeque<>();
         Set<ItemId> moving = new HashSet<>();
@@ -181,7 +183,7 @@ final class Placements {
     /** The least waiting for accesses and moves that is possible if the future is known. */
     Placement optimum() {
         RegionPrices prices = new RegionPrices(topology, rules.moveCost());
-        Traffic traffic = traffic(this::waits);
+        Traffic traffic = new Traffic(this::waits);
         accesses.stream().collect(Collectors.groupingBy(Access::item)).values().forEach(item -> {
             List<Access> unanswered =
                     item.stream().filter(Predicate.not(cached::contains)).toList();
@@ -197,12 +199,64 @@ final class Placements {
         return traffic.sum(0, 0, 0);
     }
 
-    private Traffic traffic(BiPredicate<Access, Region> waits) {
-        return new Traffic(evidence.middleMillis(), rules.costs(), sizes, waits);
-    }
-
     /** Waits for the home in another region unless a copy answers. */
     private boolean waits(Access access, Region home) {
         return !cached.contains(access) && !home.equals(access.region());
+    }
+
+    /** Sums what crosses regions in the last half of the run. */
+    private final class Traffic extends ItemPlaces {
+
+        private final BiPredicate<Access, Region> waits;
+        private long served;
+        private long paid;
+        private long reads;
+        private long moves;
+        private double bytes;
+        private double usd;
+
+        /** @param waits whether the client of an access waits for another region, by the access and the item's home */
+        Traffic(BiPredicate<Access, Region> waits) {
+            this.waits = waits;
+        }
+
+        @Override
+        protected void countAccess(Access access, Region home) {
+            if (access.timestampMillis() < evidence.middleMillis()) {
+                return;
+            }
+            served++;
+            if (waits.test(access, home)) {
+                paid++;
+                reads += access.isWrite() ? 0 : 1;
+                send(access.item(), home, access.region());
+            }
+        }
+
+        @Override
+        protected void countMove(long timeMillis, ItemId item, Region from, Region target) {
+            if (timeMillis >= evidence.middleMillis()) {
+                moves++;
+                send(item, from, target);
+            }
+        }
+
+        private void send(ItemId item, Region from, Region to) {
+            if (!from.equals(to)) {
+                double size = sizes.getOrDefault(item, 0.0);
+                bytes += size;
+                usd += rules.costs().usd(from, to, size);
+            }
+        }
+
+        /** The sums, with copies that were fetched before a request. */
+        Placement sum(long prefetched, double prefetchedBytes, double prefetchedUsd) {
+            return new Placement(
+                    served == 0 ? 0 : paid / (double) served,
+                    moves,
+                    reads + prefetched,
+                    Math.round(bytes + prefetchedBytes),
+                    usd + prefetchedUsd);
+        }
     }
 }

@@ -4,13 +4,13 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.PrometheusText;
-import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
+import io.foreshard.stack.demo.DemoResult.Prefetch;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class PrefetchSampler implements AutoCloseable {
 
     private final ForeshardConfiguration configuration;
-    private final List<PrefetchSample> samples = new ArrayList<>();
+    private final NavigableMap<Long, Prefetch> samples = new TreeMap<>();
     /** The latest page of each port. */
     private final Map<Integer, String> pages = new HashMap<>();
 
@@ -31,9 +31,10 @@ final class PrefetchSampler implements AutoCloseable {
         var unused = timer.scheduleWithFixedDelay(this::sample, 0, 1, TimeUnit.SECONDS);
     }
 
-    synchronized List<PrefetchSample> samples() {
+    /** By event time. */
+    synchronized NavigableMap<Long, Prefetch> samples() {
         sample();
-        return List.copyOf(samples);
+        return new TreeMap<>(samples);
     }
 
     private synchronized void sample() {
@@ -45,14 +46,13 @@ final class PrefetchSampler implements AutoCloseable {
                 pages.putIfAbsent(port, "");
             }
         }
-        samples.add(sample(configuration.timeScale().toEventMillis(System.currentTimeMillis()), pages.values()));
+        samples.put(configuration.timeScale().toEventMillis(System.currentTimeMillis()), sum(pages.values()));
     }
 
     /** The sums over several pages. */
-    static PrefetchSample sample(long eventMillis, Collection<String> pages) {
+    static Prefetch sum(Collection<String> pages) {
         String text = String.join("\n", pages);
-        return new PrefetchSample(
-                eventMillis,
+        return new Prefetch(
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_fetched_items_total", "")),
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_hits_total", "")),
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_first_access_hits_total", "")),

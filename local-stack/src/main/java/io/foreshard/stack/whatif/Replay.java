@@ -17,10 +17,14 @@ import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.AccessFacts;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemAnalyzer;
+import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.LastScore;
 import io.foreshard.core.mobility.Outlook;
 import io.foreshard.core.mobility.PopulationProfile;
+import io.foreshard.core.mobility.Run;
+import io.foreshard.core.mobility.RunChange;
 import io.foreshard.core.mobility.ScoreTrigger;
+import io.foreshard.core.placement.AnomalyObservation;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.MigrationOutcome;
 import io.foreshard.core.placement.PartitionBoard;
@@ -44,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Analyzer and planner over a trace, event by event: accesses are analyzed and scored as the analyzer does it, the planner gets runs, scores and anomalies
@@ -56,6 +61,8 @@ public final class Replay {
     public interface Moves {
         void moved(long timestampMillis, ItemId item, Region target);
     }
+
+    private static final long NOT_DUE = Long.MAX_VALUE;
 
     private final Topology topology;
     private final PlacementDecider decider;
@@ -100,6 +107,27 @@ public final class Replay {
                 settings.moveCostRoundTrips());
     }
 
+    /** What analyzer and planner know of one item. */
+    private final class TrackedItem {
+        private final ItemState state = new ItemState();
+        private final ItemPlacement placement;
+        private final StayBook book;
+        private long scoreDue = NOT_DUE;
+        private long tickDue = NOT_DUE;
+
+        /** The score that the planner knows. */
+        private @Nullable LastScore published;
+
+        /** A copy stands at the target and waits for its demand. */
+        private @Nullable Move probation;
+
+        TrackedItem(ItemId id, Region region, long now) {
+            Instant begin = Instant.ofEpochMilli(now);
+            placement = ItemPlacement.create(id, new Home(partitionIn(region), 1), region, begin);
+            book = new StayBook(region, begin);
+        }
+    }
+
     /** When an item is to be scored or looked at again; entries that the item no longer waits for are skipped. */
     private record Due(long millis, long sequence, TrackedItem item, boolean score) {}
 
@@ -110,7 +138,7 @@ public final class Replay {
             agenda.remove();
             fire(due);
         }
-        TrackedItem item = items.computeIfAbsent(access.item(), id -> begin(id, access.region(), now));
+        TrackedItem item = items.computeIfAbsent(access.item(), id -> new TrackedItem(id, access.region(), now));
         Move awaited = item.probation;
         if (awaited != null) {
             endProbation(item, awaited, access.region().equals(awaited.target()), now);
@@ -119,7 +147,7 @@ public final class Replay {
         int writes = access.isWrite() ? 1 : 0;
         AccessFacts facts =
                 analyzer.onAccess(item.state, access.region(), now, 1 - writes, writes, profileOf(access.region()));
-        facts.run().ifPresent(run -> onRun(item, Observations.of(run), now));
+        facts.run().ifPresent(run -> onRun(item, observed(run), now));
         onAnomalies(item, facts.anomalies(), now);
         long windowEnd = windows.endOf(windows.indexOf(now));
         if (item.scoreDue > windowEnd) {
@@ -142,12 +170,6 @@ public final class Replay {
         return profiles.computeIfAbsent(region, unseen -> new PopulationProfile());
     }
 
-    private TrackedItem begin(ItemId id, Region region, long now) {
-        Home home = new Home(partitionIn(region), 1);
-        Instant begin = Instant.ofEpochMilli(now);
-        return new TrackedItem(ItemPlacement.create(id, home, region, begin), new StayBook(region, begin), home);
-    }
-
     private PartitionId partitionIn(Region region) {
         return topology.partitionsIn(region).get(0);
     }
@@ -155,19 +177,19 @@ public final class Replay {
     private void fire(Due due) {
         TrackedItem item = due.item();
         if (due.score() && item.scoreDue == due.millis()) {
-            item.scoreDue = TrackedItem.NONE;
+            item.scoreDue = NOT_DUE;
             List<Anomaly> anomalies = analyzer.closeWindows(item.state, windows.indexOf(due.millis()), this::profileOf);
             onAnomalies(item, anomalies, due.millis());
             scoreIfNews(item, !anomalies.isEmpty(), due.millis());
         } else if (!due.score() && item.tickDue == due.millis()) {
-            item.tickDue = TrackedItem.NONE;
+            item.tickDue = NOT_DUE;
             decide(item, decider.onTick(item.placement, Instant.ofEpochMilli(due.millis())), due.millis());
         }
     }
 
     private void onAnomalies(TrackedItem item, List<Anomaly> anomalies, long now) {
         for (Anomaly anomaly : anomalies) {
-            decide(item, decider.onAnomaly(item.placement, Observations.of(anomaly), Instant.ofEpochMilli(now)), now);
+            decide(item, decider.onAnomaly(item.placement, observed(anomaly), Instant.ofEpochMilli(now)), now);
         }
         boolean atAnAccess =
                 !anomalies.isEmpty() && item.state.lastAccessMillis().orElse(0L) == now;
@@ -179,10 +201,10 @@ public final class Replay {
     /** At the end of a window, as the analyzer does it; an item that is not used is looked at again after a while. */
     private void scoreIfNews(TrackedItem item, boolean anomaly, long now) {
         LastScore last = item.published;
-        Outlook outlook = analyzer.outlook(item.state, item.home, topology, now);
+        Outlook outlook = analyzer.outlook(item.state, item.placement.home(), topology, now);
         if (anomaly
                 || last == null
-                || last.differsFrom(outlook, item.home)
+                || last.differsFrom(outlook, item.placement.home())
                 || now - last.windowEndMillis() >= refreshMillis) {
             score(item, anomaly, now);
         }
@@ -193,7 +215,7 @@ public final class Replay {
 
     private void score(TrackedItem item, boolean anomaly, long now) {
         ScoreTrigger trigger = anomaly ? ScoreTrigger.ANOMALY : ScoreTrigger.SCHEDULED;
-        Assessment assessment = analyzer.assess(item.state, item.home, topology, now, trigger);
+        Assessment assessment = analyzer.assess(item.state, item.placement.home(), topology, now, trigger);
         item.published = LastScore.of(assessment, now);
         ScoreObservation published = ScoreObservation.of(assessment);
         ScoreObservation score = new ScoreObservation(
@@ -242,9 +264,36 @@ public final class Replay {
         Instant time = Instant.ofEpochMilli(now);
         population.learn(
                 item.book.move(target, move.benefit().meanMillis(), item.placement.demand(), prices, time), prices);
-        item.home = new Home(partitionIn(target), item.home.epoch() + 1);
+        Home home = new Home(partitionIn(target), item.placement.home().epoch() + 1);
         item.probation = null;
         moves.moved(now, item.placement.item(), target);
-        decide(item, decider.onHomeChanged(item.placement, item.home, time), now);
+        decide(item, decider.onHomeChanged(item.placement, home, time), now);
+    }
+
+    /** As the planner reads it from its topic. */
+    private static RunObservation observed(RunChange change) {
+        Run run = change.run();
+        return new RunObservation(
+                run.region(),
+                Instant.ofEpochMilli(run.startMillis()),
+                Instant.ofEpochMilli(run.lastMillis()),
+                run.length(),
+                change.previous()
+                        .map(previous -> new RunObservation.PreviousRun(
+                                previous.region(),
+                                Instant.ofEpochMilli(previous.startMillis()),
+                                Instant.ofEpochMilli(previous.lastMillis()),
+                                previous.length()))
+                        .orElse(null));
+    }
+
+    private static AnomalyObservation observed(Anomaly anomaly) {
+        return new AnomalyObservation(
+                anomaly.region(),
+                AnomalyObservation.Kind.valueOf(anomaly.kind().name()),
+                Instant.ofEpochMilli(anomaly.timestampMillis()),
+                anomaly.observed(),
+                anomaly.expected(),
+                anomaly.severity());
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import io.foreshard.stack.demo.DemoResult.Owners;
+import io.foreshard.stack.demo.DemoResult.Prefetch;
 import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.report.Report;
 import io.foreshard.stack.whatif.Access;
@@ -16,6 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,7 +78,7 @@ class DemoAnalysisTest {
                 foreshard_prefetch_hits_total 4.0
                 foreshard_prefetch_fetched_items_total{region="eu"} 7
                 """;
-        assertEquals(new PrefetchSample(5, 14, 8, 0, 0), PrefetchSampler.sample(5, List.of(page, page)));
+        assertEquals(new Prefetch(14, 8, 0, 0), PrefetchSampler.sum(List.of(page, page)));
     }
 
     @Test
@@ -117,8 +120,8 @@ class DemoAnalysisTest {
     }
 
     private DemoAnalysis analysis(List<MoveObserved> moves) {
-        List<PrefetchSample> prefetches =
-                List.of(new PrefetchSample(0, 1, 1, 1, 0), new PrefetchSample(90_000, 5, 4, 2, 1));
+        NavigableMap<Long, Prefetch> prefetches =
+                new TreeMap<>(Map.of(0L, new Prefetch(1, 1, 1, 0), 90_000L, new Prefetch(5, 4, 2, 1)));
         return new DemoAnalysis(new DemoEvidence(1, 0, 100_000, served, seen, moves, prefetches), CONTROL);
     }
 

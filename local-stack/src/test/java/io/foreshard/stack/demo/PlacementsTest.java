@@ -7,13 +7,15 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.stack.demo.DemoEvidence.PrefetchSample;
 import io.foreshard.stack.demo.DemoResult.Placement;
+import io.foreshard.stack.demo.DemoResult.Prefetch;
 import io.foreshard.stack.whatif.Access;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Six accesses of one item of 100 bytes, counted by hand: a copy is held for 10 ms, a move takes 50 ms and costs 1.5 round trips. */
@@ -41,8 +43,8 @@ class PlacementsTest {
                 new MoveObserved(ITEM, "b", "COOLDOWN", "", 150, 100, 0),
                 new MoveObserved(other, "b", "COOLDOWN", "", 60, 10, 0),
                 new MoveObserved(other, "a", "COOLDOWN", "", 70, 20, 0));
-        List<PrefetchSample> prefetches =
-                List.of(new PrefetchSample(0, 3, 0, 0, 0), new PrefetchSample(300, 5, 1, 0, 1));
+        NavigableMap<Long, Prefetch> prefetches =
+                new TreeMap<>(Map.of(0L, new Prefetch(3, 0, 0, 0), 300L, new Prefetch(5, 1, 0, 1)));
         Topology topology = new Topology(
                 List.of(A, B),
                 Map.of(A, Map.of(B, Duration.ofMillis(100))),
