@@ -8,10 +8,18 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
 import io.foreshard.core.anomaly.ItemAlarms;
 import io.foreshard.core.anomaly.Outliers;
+import io.foreshard.core.forecast.DemandForecast;
+import io.foreshard.core.forecast.DemandForecaster;
 import io.foreshard.core.forecast.DemandSeries;
+import io.foreshard.core.forecast.ForecastOptions;
+import io.foreshard.core.forecast.PredictiveDistribution;
+import io.foreshard.core.forecast.RegionForecast;
+import io.foreshard.core.mobility.Outlook.RegionDemand;
+import io.foreshard.core.window.LocalSlots;
 import io.foreshard.core.window.RegionHistory;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +34,16 @@ import java.util.Optional;
  */
 public final class ItemAnalyzer {
 
+    private static final double HOUR_MILLIS = 3_600_000;
+
     private final AnalyzerOptions options;
-    private final Forecasters forecasters;
     private final ItemAlarms alarms;
     private final Outliers outliers;
-    private final Assessor assessor;
+
+    /** By the wall clock of each region's time zone; UTC where none is known, or where days have no slots. */
+    private final Map<Region, DemandForecaster> forecasters = new HashMap<>();
+
+    private final DemandForecaster utcForecaster;
 
     /** All regions keep UTC. */
     public ItemAnalyzer(AnalyzerOptions options) {
@@ -40,10 +53,14 @@ public final class ItemAnalyzer {
     /** @param zones of regions that do not keep UTC */
     public ItemAnalyzer(AnalyzerOptions options, Map<Region, ZoneId> zones) {
         this.options = options;
-        this.forecasters = new Forecasters(options, zones);
+        ForecastOptions forecast = options.forecast();
+        this.utcForecaster = new DemandForecaster(forecast, LocalSlots.utc(options.windowSize()));
+        if (forecast.slotsPerDay() > 0) {
+            zones.forEach((region, zone) -> forecasters.put(
+                    region, new DemandForecaster(forecast, new LocalSlots(zone, options.windowSize()))));
+        }
         this.alarms = new ItemAlarms(options.windowSize(), options.falseAlarmsPerDay(), options.newRegionThreshold());
         this.outliers = new Outliers(options.windowSize(), options.falseAlarmsPerDay());
-        this.assessor = new Assessor(options, forecasters);
     }
 
     public AnalyzerOptions options() {
@@ -76,7 +93,7 @@ public final class ItemAnalyzer {
                     + accesses.lastMillis() + ": expected one window");
         }
         DemandSeries known = state.series.get(region);
-        DemandSeries series = known != null ? known : forecasters.of(region).start(window, population.prior());
+        DemandSeries series = known != null ? known : forecaster(region).start(window, population.prior());
         closeWhatWouldBeDropped(region, series, window);
         if (series.add(window, accesses.reads(), accesses.writes()) == RegionHistory.Added.TOO_LATE) {
             return AccessFacts.TOO_LATE;
@@ -96,7 +113,7 @@ public final class ItemAnalyzer {
                         series.history().total(window),
                         window == series.nextWindow()),
                 population.alarms(),
-                () -> forecasters.of(region).next(series));
+                () -> forecaster(region).next(series));
         state.accesses += accesses.count();
         return new AccessFacts(newItem, false, run, anomalies);
     }
@@ -107,7 +124,7 @@ public final class ItemAnalyzer {
      * @param populations learn from what the windows held
      */
     public List<Anomaly> closeWindows(ItemState state, long upToWindow, PopulationProfiles populations) {
-        if (state.isClosedUpTo(upToWindow)) {
+        if (upToWindow <= state.closedBefore) {
             return List.of();
         }
         List<Anomaly> anomalies = new ArrayList<>();
@@ -118,7 +135,7 @@ public final class ItemAnalyzer {
             maxClosed = Math.max(maxClosed, upToWindow - series.nextWindow());
             close(state, region, series, upToWindow, populations.of(region), anomalies);
         }
-        state.closedUpTo(upToWindow);
+        state.closedBefore = upToWindow;
         if (maxClosed > 0) {
             alarms.expect(
                     state.watch,
@@ -137,7 +154,7 @@ public final class ItemAnalyzer {
             PopulationProfile population,
             List<Anomaly> anomalies) {
         long begin = series.nextWindow() - series.closedWindows();
-        forecasters.of(region).close(series, upToWindow, closed -> {
+        forecaster(region).close(series, upToWindow, closed -> {
             for (int i = closed.windows() - 1; i >= 0; i--) {
                 population.observe(closed.window() - i - begin, closed.observed());
             }
@@ -148,7 +165,7 @@ public final class ItemAnalyzer {
 
     private ItemAlarms.Outlook outlook(ItemState state, Region region) {
         DemandSeries series = requireNonNull(state.series.get(region));
-        return new ItemAlarms.Outlook(forecasters.of(region).next(series), series.closedWindows());
+        return new ItemAlarms.Outlook(forecaster(region).next(series), series.closedWindows());
     }
 
     /**
@@ -163,7 +180,34 @@ public final class ItemAnalyzer {
 
     /** Adds intervals to the present outlook of an item. */
     public Assessment assess(ItemState state, Outlook outlook, Topology topology, ScoreTrigger trigger) {
-        return assessor.assess(state, outlook, topology, trigger);
+        Region homeRegion = homeRegion(outlook.home(), topology);
+        List<RegionForecast> forecasts =
+                outlook.demands().stream().map(this::regionForecast).toList();
+        double demand = 0;
+        double most = -1;
+        String model = "none";
+        for (RegionForecast forecast : forecasts) {
+            demand += forecast.mean();
+            if (forecast.mean() > most) {
+                most = forecast.mean();
+                model = forecast.model();
+            }
+        }
+        Mobility.Best best = Mobility.best(topology, homeRegion, forecasts, horizonHours(), options.moveCost());
+        return new Assessment(
+                outlook.asOfMillis(),
+                trigger,
+                outlook.home(),
+                homeRegion,
+                Mobility.score(topology, homeRegion, forecasts, options.demandFloorPerHour()),
+                options.horizonWindows() * options.windowSize().millis(),
+                demand,
+                forecasts,
+                options.windowSize().millis(),
+                best.region(),
+                best.benefit(),
+                model,
+                state.accesses);
     }
 
     /**
@@ -173,22 +217,96 @@ public final class ItemAnalyzer {
      * @throws IllegalArgumentException if the home's partition is not in the topology
      */
     public Outlook outlook(ItemState state, Home home, Topology topology, long asOfMillis) {
-        return assessor.outlook(state, home, topology, asOfMillis);
+        Region homeRegion = homeRegion(home, topology);
+        double asOfWindows = (double) asOfMillis / options.windowSize().millis();
+        long knownSince = state.knownSince();
+        double[] byWindow = new double[options.horizonWindows()];
+        double demand = 0;
+        List<RegionDemand> demands = new ArrayList<>(2);
+        List<RegionForecast> means = new ArrayList<>(2);
+        for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
+            Region region = entry.getKey();
+            if (topology.contains(region)) {
+                DemandSeries series = entry.getValue();
+                double weight = weight(series);
+                DemandForecast forecast = forecaster(region).forecast(series, asOfWindows, knownSince);
+                double perHour = weight * forecast.addTo(byWindow, weight) / horizonHours();
+                demands.add(new RegionDemand(region, forecast, weight));
+                means.add(new RegionForecast(region, perHour, perHour, perHour, "", List.of(), weight));
+                demand += perHour;
+            }
+        }
+        MobilityScore score = Mobility.score(topology, homeRegion, means, options.demandFloorPerHour());
+        Mobility.Best best = Mobility.best(topology, homeRegion, means, horizonHours(), options.moveCost());
+        return new Outlook(
+                asOfMillis, home, score.value(), demand, best.region(), windowsUntilAccess(byWindow), demands);
+    }
+
+    private static int windowsUntilAccess(double[] means) {
+        double expected = 0;
+        for (int i = 0; i < means.length; i++) {
+            expected += means[i];
+            if (expected >= 1) {
+                return i + 1;
+            }
+        }
+        return means.length;
+    }
+
+    private static Region homeRegion(Home home, Topology topology) {
+        return topology.regionOf(home.partition())
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "home " + home.partition() + " is not a partition of the topology"));
+    }
+
+    private double horizonHours() {
+        return options.horizonWindows() * options.windowSize().millis() / HOUR_MILLIS;
+    }
+
+    private double weight(DemandSeries series) {
+        if (options.readWeight() == options.writeWeight()) {
+            return options.readWeight();
+        }
+        double writeShare = series.history().writeShare();
+        return options.readWeight() * (1 - writeShare) + options.writeWeight() * writeShare;
+    }
+
+    private RegionForecast regionForecast(RegionDemand demand) {
+        double weight = demand.weight();
+        double perHour = weight / horizonHours();
+        PredictiveDistribution sum = demand.forecast().sum();
+        double[] means = demand.forecast().means();
+        List<Float> weighted = new ArrayList<>(means.length);
+        for (double mean : means) {
+            weighted.add((float) (weight * mean));
+        }
+        return new RegionForecast(
+                demand.region(),
+                perHour * sum.mean(),
+                perHour * sum.quantile(0.025),
+                perHour * sum.quantile(0.975),
+                demand.forecast().model(),
+                weighted,
+                weight);
+    }
+
+    private DemandForecaster forecaster(Region region) {
+        return forecasters.getOrDefault(region, utcForecaster);
     }
 
     private void closeWhatWouldBeDropped(Region region, DemandSeries series, long window) {
         long oldest = window - options.historyWindows() + 1;
         if (series.nextWindow() < oldest) {
-            forecasters.of(region).close(series, oldest, closed -> false);
+            forecaster(region).close(series, oldest, closed -> false);
         }
     }
 
     private static Optional<RunChange> advanceRun(ItemState state, Accesses accesses) {
         Run run = state.run;
         if (run != null && run.region().equals(accesses.region())) {
-            Run extended = run.extended(accesses.lastMillis(), accesses.reads(), accesses.writes());
+            Run extended = run.extended(accesses);
             state.run = extended;
-            return Run.passesMilestone(run.length(), extended.length())
+            return extended.milestone() > run.milestone()
                     ? Optional.of(new RunChange(extended, Optional.ofNullable(state.previousRun)))
                     : Optional.empty();
         }

@@ -34,7 +34,7 @@ public final class ItemState {
     long accesses;
 
     /** No window before this one is open for any region; the analyzer keeps it, so that an access does not read every series. */
-    private long closedBefore = Long.MIN_VALUE;
+    long closedBefore = Long.MIN_VALUE;
 
     /** The state of an item that was never accessed. */
     public ItemState() {}
@@ -70,16 +70,6 @@ public final class ItemState {
             first = Math.min(first, demand.history().firstWindow());
         }
         return first;
-    }
-
-    /** Whether no window before this one is open for any region. */
-    boolean isClosedUpTo(long window) {
-        return window <= closedBefore;
-    }
-
-    /** Notes that no window before this one is open any more. */
-    void closedUpTo(long window) {
-        closedBefore = window;
     }
 
     /** Adds a region that was never seen, whose first window may lie before those that are closed for the others. */

@@ -2,6 +2,7 @@ package io.foreshard.core.mobility;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.Region;
+import io.foreshard.core.forecast.DemandForecast;
 import java.util.List;
 
 /**
@@ -22,4 +23,12 @@ public record Outlook(
         double demandPerHour,
         Region bestRegion,
         int windowsUntilAccess,
-        List<RegionDemand> demands) {}
+        List<RegionDemand> demands) {
+
+    /**
+     * Accesses expected from one region. Immutable.
+     *
+     * @param weight of an access, by the share of writes
+     */
+    public record RegionDemand(Region region, DemandForecast forecast, double weight) {}
+}

@@ -14,21 +14,13 @@ import io.foreshard.core.Region;
 public record Run(Region region, long startMillis, long lastMillis, long length, long writes) {
 
     /** This run with more accesses of its region. */
-    Run extended(long eventTimeMillis, int reads, int moreWrites) {
-        return new Run(
-                region,
-                startMillis,
-                Math.max(lastMillis, eventTimeMillis),
-                length + reads + moreWrites,
-                writes + moreWrites);
+    Run extended(Accesses more) {
+        long last = Math.max(lastMillis, more.lastMillis());
+        return new Run(region, startMillis, last, length + more.count(), writes + more.writes());
     }
 
-    /** The largest Fibonacci number that this run reached. */
+    /** The largest Fibonacci number that this run reached: a run is published with each new one. */
     public long milestone() {
-        return milestone(length);
-    }
-
-    private static long milestone(long length) {
         long a = 1;
         long b = 2;
         while (b <= length) {
@@ -37,10 +29,5 @@ public record Run(Region region, long startMillis, long lastMillis, long length,
             b = next;
         }
         return a;
-    }
-
-    /** Whether a Fibonacci number from 2 on lies in {@code (before, after]}: then a run is worth telling. */
-    static boolean passesMilestone(long before, long after) {
-        return milestone(after) > milestone(before);
     }
 }
