@@ -25,8 +25,7 @@ final class ArmaParameters {
         double[] coefficients = new double[stationary.parameters()];
         int at = 0;
         for (int i = 0; i < lengths.length; i++) {
-            double[] block = new double[lengths[i]];
-            Stationarity.toCoefficients(parameters, at, block, SIGNS[i]);
+            double[] block = Stationarity.toCoefficients(parameters, at, lengths[i], SIGNS[i]);
             System.arraycopy(block, 0, coefficients, at, block.length);
             at += lengths[i];
         }

@@ -8,25 +8,20 @@ import org.apache.commons.math3.util.MathArrays;
  * 1984), and those to the whole real line by the inverse hyperbolic tangent: whatever an optimizer tries is stationary.
  * A moving average is invertible if the autoregression with the negated coefficients is stationary. Pure functions.
  */
-final class Stationarity {
+public final class Stationarity {
 
     /** Partial autocorrelations are kept this far inside (−1, 1). */
     private static final double MARGIN = 1e-4;
 
     private Stationarity() {}
 
-    /** Coefficients of the stationary autoregression for unconstrained parameters. */
-    static void toCoefficients(double[] unconstrained, int from, double[] into, double sign) {
-        double[] previous = new double[into.length];
-        for (int k = 0; k < into.length; k++) {
-            double partial = (1 - MARGIN) * Math.tanh(unconstrained[from + k]);
-            for (int i = 0; i < k; i++) {
-                into[i] = previous[i] - partial * previous[k - 1 - i];
-            }
-            into[k] = partial;
-            System.arraycopy(into, 0, previous, 0, k + 1);
+    /** Coefficients of the stationary autoregression of an order, for as many unconstrained parameters from an index on. */
+    static double[] toCoefficients(double[] unconstrained, int from, int order, double sign) {
+        double[] coefficients = {};
+        for (int k = 0; k < order; k++) {
+            coefficients = stepUp(coefficients, (1 - MARGIN) * Math.tanh(unconstrained[from + k]));
         }
-        MathArrays.scaleInPlace(sign, into);
+        return MathArrays.scale(sign, coefficients);
     }
 
     /**
@@ -48,6 +43,16 @@ final class Stationarity {
             current = stepDown(current);
         }
         return true;
+    }
+
+    /** Levinson's recursion: the autoregression of one order more, by its last partial autocorrelation. */
+    public static double[] stepUp(double[] coefficients, double partial) {
+        double[] higher = new double[coefficients.length + 1];
+        for (int i = 0; i < coefficients.length; i++) {
+            higher[i] = coefficients[i] - partial * coefficients[coefficients.length - 1 - i];
+        }
+        higher[coefficients.length] = partial;
+        return higher;
     }
 
     /** Levinson's recursion backwards: the autoregression of one order less with the same partial autocorrelations. */

@@ -34,17 +34,17 @@ final class UnitRoots {
     /** The KPSS statistic; 0 for a constant series. */
     static double kpss(double[] series) {
         int n = series.length;
-        double average = Differences.average(series);
+        double[] centered = Differences.less(series, Differences.average(series));
         double partial = 0;
         double squaredPartials = 0;
-        for (double value : series) {
-            partial += value - average;
+        for (double value : centered) {
+            partial += value;
             squaredPartials += partial * partial;
         }
         int lags = (int) (3 * Math.sqrt(n) / 13);
-        double variance = autocovariance(series, average, 0);
+        double variance = Vectors.laggedDot(centered, 0) / n;
         for (int lag = 1; lag <= lags; lag++) {
-            variance += 2 * (1 - lag / (lags + 1.0)) * autocovariance(series, average, lag);
+            variance += 2 * (1 - lag / (lags + 1.0)) * (Vectors.laggedDot(centered, lag) / n);
         }
         return variance > 0 ? squaredPartials / ((double) n * n * variance) : 0;
     }
@@ -76,13 +76,5 @@ final class UnitRoots {
             sum += period % 2 == 0 && edge ? series[t] / 2 : series[t];
         }
         return sum / period;
-    }
-
-    private static double autocovariance(double[] series, double average, int lag) {
-        double sum = 0;
-        for (int t = lag; t < series.length; t++) {
-            sum += (series[t] - average) * (series[t - lag] - average);
-        }
-        return sum / series.length;
     }
 }

@@ -27,6 +27,15 @@ public final class Vectors {
         return (first + second) + (third + fourth);
     }
 
+    /** {@code Σ x_t x_(t−lag)}. */
+    public static double laggedDot(double[] x, int lag) {
+        double sum = 0;
+        for (int t = lag; t < x.length; t++) {
+            sum += x[t] * x[t - lag];
+        }
+        return sum;
+    }
+
     /** The product of each column with a vector: {@code Xᵀy}. */
     public static double[] dots(double[][] columns, double[] vector) {
         double[] products = new double[columns.length];

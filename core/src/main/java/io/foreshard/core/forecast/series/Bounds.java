@@ -2,6 +2,7 @@ package io.foreshard.core.forecast.series;
 
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.Arrays;
 
 /**
  * Where forecasts stay: within the values seen and half their range around, so that an explosive regression does no harm;
@@ -31,16 +32,10 @@ final class Bounds {
      * @param scale what it was scaled by; values of another unit than 1 are measurements
      */
     static Bounds of(double[] series, Scale scale) {
-        double least = series.length == 0 ? 0 : Double.POSITIVE_INFINITY;
-        double largest = series.length == 0 ? 0 : Double.NEGATIVE_INFINITY;
-        boolean whole = scale.unit() == 1;
-        int zeros = 0;
-        for (double value : series) {
-            least = Math.min(least, value);
-            largest = Math.max(largest, value);
-            whole &= value == Math.rint(value);
-            zeros += value == 0 ? 1 : 0;
-        }
+        double least = Arrays.stream(series).min().orElse(0);
+        double largest = Arrays.stream(series).max().orElse(0);
+        boolean whole = scale.unit() == 1 && Arrays.stream(series).allMatch(value -> value == Math.rint(value));
+        long zeros = Arrays.stream(series).filter(value -> value == 0).count();
         boolean counted = whole && least + scale.origin() >= 0;
         boolean counts = counted && scale.origin() == 0 && zeros >= MIN_ZEROS * series.length;
         return new Bounds(counted, counts, (float) least, (float) largest);

@@ -1,5 +1,6 @@
 package io.foreshard.core.forecast.series;
 
+import io.foreshard.core.forecast.arima.Stationarity;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
@@ -29,7 +30,7 @@ record Burg(double[] weights, double criterion) {
         Burg best = new Burg(weights, criterion(n, Math.max(least, variance), parameters + 1));
         for (int order = 1; order <= most && order < n && variance > least; order++) {
             double reflection = reflect(forward, backward, order);
-            weights = extended(weights, reflection);
+            weights = Stationarity.stepUp(weights, reflection);
             variance *= 1 - reflection * reflection;
             double criterion = criterion(n, Math.max(least, variance), parameters + order + 1);
             best = criterion < best.criterion ? new Burg(weights, criterion) : best;
@@ -56,16 +57,5 @@ record Burg(double[] weights, double criterion) {
             backward[t] = backward[t - 1] - reflection * ahead;
         }
         return reflection;
-    }
-
-    /** Levinson's step. */
-    private static double[] extended(double[] weights, double reflection) {
-        int p = weights.length;
-        double[] next = new double[p + 1];
-        for (int j = 0; j < p; j++) {
-            next[j] = weights[j] - reflection * weights[p - 1 - j];
-        }
-        next[p] = reflection;
-        return next;
     }
 }

@@ -12,9 +12,6 @@ import java.util.stream.IntStream;
  */
 final class Combination {
 
-    private static final double ONE_RIDGE = 0.03;
-    private static final double PATH_RIDGE = 0.03;
-
     /** What the weights of the next value keep of theirs with every further step. */
     private static final double BLEND = 0.8;
 
@@ -24,7 +21,6 @@ final class Combination {
     /** Small components that are kept at most. */
     private static final int MAX_FRUGAL = 2;
 
-    private static final int ONLINE_STEPS = 4;
     private static final double MIN_MEMORY = 24;
     private static final int MAX_COMPONENTS = 16;
 
@@ -43,7 +39,7 @@ final class Combination {
     }
 
     static Combination of(Backtest test) {
-        return of(test, Stacking.solve(test.oneProducts, ONE_RIDGE), Stacking.solve(test.pathProducts, PATH_RIDGE));
+        return some(test, IntStream.range(0, test.ones.length).toArray());
     }
 
     /** Of the small components alone if that is asked for, or if they lose little against all. */
@@ -57,10 +53,16 @@ final class Combination {
     }
 
     private static Combination some(Backtest test, int[] chosen) {
-        return of(
-                test,
-                Stacking.solve(test.oneProducts, ONE_RIDGE, chosen),
-                Stacking.solve(test.pathProducts, PATH_RIDGE, chosen));
+        int k = test.ones.length;
+        double[][] products = new double[k][k];
+        for (int i = 0; i < k; i++) {
+            for (int j = 0; j < k; j++) {
+                products[i][j] = Rounding.round(test.oneProducts[i][j]);
+            }
+        }
+        float gain = Rounding.coarse(1 - Math.pow(0.5, 1 / Math.max(MIN_MEMORY, test.held / 2.0)));
+        return new Combination(
+                Stacking.solve(test.oneProducts, chosen), Stacking.solve(test.pathProducts, chosen), products, gain);
     }
 
     /** The components of the largest weights, now and far ahead together. */
@@ -77,17 +79,6 @@ final class Combination {
 
     int size() {
         return ones.length;
-    }
-
-    private static Combination of(Backtest test, float[] ones, float[] paths) {
-        double[][] products = new double[ones.length][ones.length];
-        for (int i = 0; i < ones.length; i++) {
-            for (int j = 0; j < ones.length; j++) {
-                products[i][j] = Rounding.round(test.oneProducts[i][j]);
-            }
-        }
-        double memory = Math.max(MIN_MEMORY, test.held / 2.0);
-        return new Combination(ones, paths, products, Rounding.coarse(1 - Math.pow(0.5, 1 / memory)));
     }
 
     /** A single component. */
@@ -164,7 +155,7 @@ final class Combination {
                 products[j][i] = products[i][j];
             }
         }
-        Stacking.follow(products, ONE_RIDGE, ones, ONLINE_STEPS);
+        Stacking.follow(products, ones);
     }
 
     void writeTo(PackedOutput out) {

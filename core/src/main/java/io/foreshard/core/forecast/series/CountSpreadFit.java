@@ -2,7 +2,7 @@ package io.foreshard.core.forecast.series;
 
 import org.apache.commons.math3.util.MathArrays;
 
-/** Reads the overdispersion and the certain zeros of counts off a backtest, by moments. Used once. */
+/** Reads the overdispersion and the certain zeros of counts off a backtest, by moments. Pure functions. */
 final class CountSpreadFit {
 
     private static final double PRIOR_PHI = 0.25;
@@ -16,18 +16,15 @@ final class CountSpreadFit {
     /** Standard deviations by which observed zeros must exceed those of the negative binomial. */
     private static final double SIGNIFICANT = 2;
 
-    private final PathErrors paths;
+    private CountSpreadFit() {}
 
-    CountSpreadFit(PathErrors paths) {
-        this.paths = paths;
-    }
-
-    CountSpread fit() {
+    static CountSpread fit(PathErrors paths) {
         double onePhi = phi(paths.ones, paths.oneMeans);
         double pathPhi = phi(MathArrays.concatenate(paths.errors), MathArrays.concatenate(paths.means));
         double[] sumPhis = paths.sumOverdispersions(pathPhi);
         float[] knots = Spread.at(Spread.sumKnotSteps(paths.horizon), step -> Math.min(MAX_PHI, sumPhis[step]));
-        return new CountSpread(paths.horizon, (float) onePhi, (float) pathPhi, knots, Rounding.coarse(zeros(onePhi)));
+        return new CountSpread(
+                paths.horizon, (float) onePhi, (float) pathPhi, knots, Rounding.coarse(zeros(paths, onePhi)));
     }
 
     /** {@code Σ(e² − μ) / Σμ²}, with a little prior. */
@@ -43,22 +40,24 @@ final class CountSpreadFit {
     }
 
     /** The share of certain zeros under which as many zeros are expected as were seen; 0 unless they are clearly too many. */
-    private double zeros(double phi) {
+    private static double zeros(PathErrors paths, double phi) {
         double seen = 0;
+        double expected = 0;
         double varies = 0;
         for (int t = 0; t < paths.ones.length; t++) {
             seen += Math.rint(paths.ones[t] + paths.oneMeans[t]) == 0 ? 1 : 0;
             double chance = zeroChance(paths.oneMeans[t], phi, 0);
+            expected += chance;
             varies += chance * (1 - chance);
         }
         double best = 0;
-        double gap = Math.abs(seen - expectedZeros(phi, 0));
-        if (seen < expectedZeros(phi, 0) + SIGNIFICANT * Math.sqrt(varies)) {
+        double gap = Math.abs(seen - expected);
+        if (seen < expected + SIGNIFICANT * Math.sqrt(varies)) {
             return 0;
         }
         for (double candidate : ZEROS) {
             double share = Math.min(candidate, phi / (1 + phi));
-            double missed = Math.abs(seen - expectedZeros(phi, share));
+            double missed = Math.abs(seen - expectedZeros(paths.oneMeans, phi, share));
             if (missed < gap) {
                 best = share;
                 gap = missed;
@@ -67,9 +66,9 @@ final class CountSpreadFit {
         return best;
     }
 
-    private double expectedZeros(double phi, double share) {
+    private static double expectedZeros(double[] means, double phi, double share) {
         double sum = 0;
-        for (double mean : paths.oneMeans) {
+        for (double mean : means) {
             sum += zeroChance(mean, phi, share);
         }
         return sum;

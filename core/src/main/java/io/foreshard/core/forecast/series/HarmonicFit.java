@@ -3,7 +3,6 @@ package io.foreshard.core.forecast.series;
 import io.foreshard.core.forecast.arima.Cholesky;
 import io.foreshard.core.forecast.arima.Vectors;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Fits {@link HarmonicRegression}: constant, straight trend and harmonics by least squares, the moments gathered once from
@@ -47,15 +46,6 @@ final class HarmonicFit {
         }
     }
 
-    /** Takes the values before an index. */
-    void advance(int upTo) {
-        double[] row = new double[cross.length];
-        for (; next < upTo; next++) {
-            fill(row, next);
-            Vectors.addRow(gram, cross, row, series[next] - origin, 1);
-        }
-    }
-
     private void fill(double[] row, int t) {
         row[0] = 1;
         row[1] = t * unit - 0.5;
@@ -68,16 +58,21 @@ final class HarmonicFit {
     }
 
     /**
-     * Fitted to the values taken so far, which they have seen: one with a trend that is straight unless a bent one is better
+     * Fitted to the values before an index, which they have seen: one with a trend that is straight unless a bent one is better
      * beyond doubt, and one with a bent trend.
      */
-    List<HarmonicRegression> solve() {
+    Component[] at(int length) {
+        double[] row = new double[cross.length];
+        for (; next < length; next++) {
+            fill(row, next);
+            Vectors.addRow(gram, cross, row, series[next] - origin, 1);
+        }
         float[] weights = weights();
         double[] left = withoutHarmonics(weights);
-        PiecewiseTrend straight = PiecewiseTrend.fit(left, false, HarmonicRegression.ERROR_LAGS, weights.length);
-        PiecewiseTrend bent = PiecewiseTrend.fit(left, true, HarmonicRegression.ERROR_LAGS, weights.length);
+        PiecewiseTrend straight = PiecewiseTrend.fit(left, false, weights.length);
+        PiecewiseTrend bent = PiecewiseTrend.fit(left, true, weights.length);
         boolean doubtless = bent.errors().criterion() < straight.errors().criterion() - DOUBTLESS;
-        return List.of(regression(doubtless ? bent : straight, weights), regression(bent, weights));
+        return new Component[] {regression(doubtless ? bent : straight, weights), regression(bent, weights)};
     }
 
     private HarmonicRegression regression(PiecewiseTrend trend, float[] weights) {

@@ -11,6 +11,9 @@ import org.apache.commons.math3.util.MathArrays;
  */
 final class LagMoments {
 
+    /** What is added to the diagonal, as a share of the mean variance of the columns. */
+    private static final double RIDGE = 1e-5;
+
     /** Of a series that does not vary, as a share of its values. */
     private static final double MIN_DEVIATION = 1e-4;
 
@@ -48,7 +51,7 @@ final class LagMoments {
     }
 
     /** Takes the values before an index. */
-    void advance(int upTo) {
+    private void advance(int upTo) {
         int k = lags.length;
         for (; next < upTo; next++) {
             double y = regressand(next);
@@ -67,8 +70,9 @@ final class LagMoments {
         return differenced ? series[t] - series[t - 1] : series[t] - origin;
     }
 
-    /** @param ridge what is added to the diagonal, as a share of the mean variance of the columns */
-    LagRegression solve(double ridge) {
+    /** Fitted to the values before an index, which does not fall from call to call. */
+    LagRegression at(int length) {
+        advance(length);
         int k = lags.length;
         double[][] a = new double[k][];
         double[] b = new double[k];
@@ -82,7 +86,7 @@ final class LagMoments {
             b[i] = cross[i] - sums[i] * sum * scale;
             trace += a[i][i];
         }
-        double add = ridge * trace / k;
+        double add = RIDGE * trace / k;
         for (int i = 0; i < k; i++) {
             a[i][i] += add;
         }
@@ -94,7 +98,8 @@ final class LagMoments {
      * The same regression, which learns on with the same discount; its first covariance is the inverse of the moments, those
      * of the constant, the last, included.
      */
-    AdaptiveRegression adaptive(double ridge) {
+    AdaptiveRegression adaptiveAt(int length) {
+        advance(length);
         int k = lags.length;
         double scale = growth / weight;
         double[][] a = new double[k + 1][];
@@ -108,7 +113,7 @@ final class LagMoments {
         a[k] = Arrays.copyOf(sums, k + 1);
         a[k][k] = Math.max(weights, 1 / scale);
         b[k] = scale * sum;
-        double add = ridge * Math.max(trace / k, leastSquares());
+        double add = RIDGE * Math.max(trace / k, leastSquares());
         for (int i = 0; i <= k; i++) {
             a[i][i] += i < k ? add : 0;
             MathArrays.scaleInPlace(scale, a[i]);
@@ -120,10 +125,6 @@ final class LagMoments {
         double mean = Math.abs(weights > 0 ? sum / weights + origin : origin);
         double deviation = MIN_DEVIATION * Math.max(MIN_DEVIATION, mean);
         return Math.max(weights, weight) * deviation * deviation;
-    }
-
-    double discount() {
-        return 1 / growth;
     }
 
     private LagRegression regression(double[] b, double scale) {

@@ -1,5 +1,7 @@
 package io.foreshard.core.forecast.series;
 
+import io.foreshard.core.forecast.arima.Vectors;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -54,18 +56,11 @@ final class Lags {
         }
         double drift = (series[length - 1] - series[0]) / (length - 1);
         double[] differences = new double[length - 1];
-        double squares = 0;
-        for (int t = 1; t < length; t++) {
-            differences[t - 1] = series[t] - series[t - 1] - drift;
-            squares += differences[t - 1] * differences[t - 1];
-        }
-        double largest = SIGNIFICANT / Math.sqrt(length) * squares;
+        Arrays.setAll(differences, t -> series[t + 1] - series[t] - drift);
+        double largest = SIGNIFICANT / Math.sqrt(length) * Vectors.laggedDot(differences, 0);
         int found = 0;
         for (int lag = SHORT + 1; lag <= Math.min(length / 3, MAX_HIDDEN); lag++) {
-            double sum = 0;
-            for (int t = lag; t < differences.length; t++) {
-                sum += differences[t] * differences[t - lag];
-            }
+            double sum = Vectors.laggedDot(differences, lag);
             if (sum > largest) {
                 largest = sum;
                 found = lag;

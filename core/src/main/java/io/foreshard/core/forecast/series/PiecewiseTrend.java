@@ -13,11 +13,9 @@ import java.util.Objects;
  *
  * @param level at the end of the series
  * @param slope by value, of the last piece
- * @param residuals what it leaves of the series
- * @param errors their autoregression
+ * @param errors the autoregression of what it leaves of the series
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-record PiecewiseTrend(double level, double slope, double[] residuals, Burg errors) {
+record PiecewiseTrend(double level, double slope, Burg errors) {
 
     private static final int CHANGES = 10;
     private static final double CHANGES_SHARE = 0.8;
@@ -31,10 +29,9 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
 
     /**
      * @param bent whether changes are wanted; without enough values there are none
-     * @param maxErrorLags the largest order of the errors' autoregression
      * @param spent parameters that made the series
      */
-    static PiecewiseTrend fit(double[] series, boolean bent, int maxErrorLags, int spent) {
+    static PiecewiseTrend fit(double[] series, boolean bent, int spent) {
         int[] changes = changes(bent ? series.length : 0);
         double[][] columns = columns(series.length, changes);
         double[][] gram = Vectors.gram(columns);
@@ -47,7 +44,7 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
             double[][] filtered = new double[columns.length][];
             Arrays.setAll(filtered, i -> filter(columns[i], rho));
             PartialRidge solved = solve(Vectors.gram(filtered), filtered, filter(series, rho), strength);
-            PiecewiseTrend trend = of(series, columns, changes, solved, maxErrorLags, spent);
+            PiecewiseTrend trend = of(series, columns, changes, solved, spent);
             best = best == null || trend.errors.criterion() < best.errors.criterion() ? trend : best;
         }
         return Objects.requireNonNull(best);
@@ -59,7 +56,7 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
     }
 
     private static PiecewiseTrend of(
-            double[] series, double[][] columns, int[] changes, PartialRidge solved, int maxErrorLags, int spent) {
+            double[] series, double[][] columns, int[] changes, PartialRidge solved, int spent) {
         int n = series.length;
         double[] c = solved.coefficients();
         double slope = c[1];
@@ -70,7 +67,7 @@ record PiecewiseTrend(double level, double slope, double[] residuals, Burg error
         }
         double[] residuals = residuals(series, columns, c);
         return new PiecewiseTrend(
-                level, slope / n, residuals, Burg.fit(residuals, maxErrorLags, spent + solved.freedom()));
+                level, slope / n, Burg.fit(residuals, HarmonicRegression.ERROR_LAGS, spent + solved.freedom()));
     }
 
     private static int[] changes(int length) {

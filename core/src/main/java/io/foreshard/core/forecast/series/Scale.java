@@ -4,6 +4,7 @@ import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.forecast.TwoPieceNormal;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.Arrays;
 
 /**
  * How values are taken, so that floats hold them: {@code (value − origin) / unit}. Immutable.
@@ -25,15 +26,8 @@ record Scale(double origin, double unit) {
     private static final double MAX_ACCEPTED = 1e15;
 
     static Scale of(double[] series) {
-        double least = Double.POSITIVE_INFINITY;
-        double largest = Double.NEGATIVE_INFINITY;
-        for (double value : series) {
-            least = Math.min(least, bounded(value));
-            largest = Math.max(largest, bounded(value));
-        }
-        if (series.length == 0) {
-            return new Scale(0, 1);
-        }
+        double least = bounded(Arrays.stream(series).min().orElse(0));
+        double largest = bounded(Arrays.stream(series).max().orElse(0));
         double middle = least / 2 + largest / 2;
         boolean high = Math.abs(middle) > HIGH && largest - least < MIN_RELATIVE_RANGE * Math.abs(middle);
         double origin = high ? Math.rint(middle) : 0;
@@ -48,14 +42,6 @@ record Scale(double origin, double unit) {
 
     double to(double value) {
         return Math.max(-MAX_ACCEPTED, Math.min(MAX_ACCEPTED, (bounded(value) - origin) / unit));
-    }
-
-    double[] to(double[] values) {
-        double[] scaled = new double[values.length];
-        for (int t = 0; t < values.length; t++) {
-            scaled[t] = to(values[t]);
-        }
-        return scaled;
     }
 
     double from(double scaled) {

@@ -37,7 +37,7 @@ final class SeriesFit {
         Scale scale = Scale.of(values);
         int shortest = options.seasons()[0];
         int season = 2 * shortest <= values.length ? shortest : 1;
-        this.series = scale.to(values);
+        this.series = Arrays.stream(values).map(scale::to).toArray();
         this.options = options;
         this.bounds = Bounds.of(series, scale);
         this.frame = new SeriesForecaster.Frame(options.horizon(), season, scale, bounds);
@@ -65,7 +65,9 @@ final class SeriesFit {
                 ? Combination.frugal(test, small(fitted), candidates.nearlyEmpty())
                 : Combination.of(test);
         PathErrors errors = new PathErrors(test, combination, frame.horizon());
-        Spread spread = new SpreadFit(test, errors, frame.season()).fit(bounds);
+        Spread spread = bounds.counts()
+                ? CountSpreadFit.fit(errors)
+                : new SpreadFit(test, errors, frame.season()).fit(bounds.whole());
         Component[] all = candidates.at(series.length);
         Component[] kept =
                 Arrays.stream(combination.used()).mapToObj(i -> all[i]).toArray(Component[]::new);

@@ -15,15 +15,15 @@ final class SmoothingFit {
     private final int season;
     private final float[] constants = {0.12f, 0.05f, 0};
 
-    /** @param season 1 for none; two seasons at most must not exceed the series */
-    SmoothingFit(double[] series, int season) {
+    /**
+     * Searches by the values before an index.
+     *
+     * @param season 1 for none; two seasons at most must not exceed the series
+     */
+    SmoothingFit(double[] series, int season, int length) {
         this.series = series;
         this.season = season;
         constants[1] = season > 1 ? 0.05f : 0;
-    }
-
-    /** Searches by the values before an index. */
-    void search(int length) {
         double best = sumOfSquares(length);
         for (int round = 0; round < ROUNDS; round++) {
             best = along(0, ALPHAS, best, length);

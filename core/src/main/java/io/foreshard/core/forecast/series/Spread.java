@@ -5,6 +5,7 @@ import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
 
 /**
  * How far values fall from their forecasts: of the next one, of later ones, and of sums. What a backtest found is kept; how
@@ -82,23 +83,19 @@ abstract class Spread {
 
     /** The steps at which something is kept; between them it is interpolated. */
     static int[] knotSteps(int horizon) {
-        int[] steps = new int[MAX_KNOTS];
-        int count = 0;
-        for (int step = 0; step < horizon; step = Math.max(step + 1, step * 4 / 3)) {
-            steps[count++] = step;
-        }
-        if (steps[count - 1] != horizon - 1) {
-            steps[count++] = horizon - 1;
-        }
-        return Arrays.copyOf(steps, count);
+        return steps(horizon, step -> Math.max(step + 1, step * 4 / 3));
     }
 
-    /** Those of sums: they change more slowly. */
+    /** Those of sums, which change more slowly: of 1, 2, 4, … values. */
     static int[] sumKnotSteps(int horizon) {
+        return steps(horizon, step -> 2 * step + 1);
+    }
+
+    private static int[] steps(int horizon, IntUnaryOperator following) {
         int[] steps = new int[MAX_KNOTS];
         int count = 0;
-        for (int length = 1; length < horizon; length *= 2) {
-            steps[count++] = length - 1;
+        for (int step = 0; step < horizon - 1; step = following.applyAsInt(step)) {
+            steps[count++] = step;
         }
         steps[count++] = horizon - 1;
         return Arrays.copyOf(steps, count);
@@ -118,10 +115,6 @@ abstract class Spread {
 
     /** Values of every step, at the knots. */
     static float[] at(int[] steps, IntToDoubleFunction values) {
-        float[] knots = new float[steps.length];
-        for (int i = 0; i < steps.length; i++) {
-            knots[i] = Rounding.coarse(values.applyAsDouble(steps[i]));
-        }
-        return knots;
+        return Rounding.coarseAll(Arrays.stream(steps).mapToDouble(values).toArray());
     }
 }

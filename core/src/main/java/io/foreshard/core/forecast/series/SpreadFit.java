@@ -3,7 +3,7 @@ package io.foreshard.core.forecast.series;
 import java.util.Arrays;
 import org.apache.commons.math3.util.MathArrays;
 
-/** Reads the spread of a combination's errors off a backtest. Used once. */
+/** Reads the {@link MeasuredSpread} of a combination's errors off a backtest. Used once. */
 final class SpreadFit {
 
     /** Errors that a slot's prior scale of 1 is worth. */
@@ -30,11 +30,7 @@ final class SpreadFit {
         this.season = season;
     }
 
-    Spread fit(Bounds bounds) {
-        return bounds.counts() ? new CountSpreadFit(paths).fit() : measured(bounds.whole());
-    }
-
-    private MeasuredSpread measured(boolean counts) {
+    MeasuredSpread fit(boolean counts) {
         double floor = 1e-9 * Math.abs(test.series[test.series.length - 1]) + 1e-12;
         double[] scales =
                 Arrays.stream(paths.scales()).map(scale -> scale + floor).toArray();

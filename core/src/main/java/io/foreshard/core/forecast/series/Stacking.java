@@ -8,7 +8,9 @@ import org.apache.commons.math3.linear.Array2DRowRealMatrix;
  */
 final class Stacking {
 
+    private static final double RIDGE = 0.03;
     private static final int STEPS = 60;
+    private static final int ONLINE_STEPS = 4;
     private static final double RATE = 2;
     private static final double MAX_STEP = 3;
     private static final double MIN_WEIGHT = 0.03;
@@ -18,8 +20,9 @@ final class Stacking {
 
     private Stacking() {}
 
-    /** Weights from nothing; small ones are zero. */
-    static float[] solve(double[][] products, double ridge) {
+    /** Weights from nothing, of some components only; small ones, and those of the others, are zero. */
+    static float[] solve(double[][] all, int[] chosen) {
+        double[][] products = among(all, chosen);
         int k = products.length;
         double best = best(products);
         double[] weights = new double[k];
@@ -30,23 +33,17 @@ final class Stacking {
         }
         normalize(weights, 0);
         for (int step = 0; step < STEPS; step++) {
-            descend(products, ridge, best, weights, gradient);
+            descend(products, best, weights, gradient);
         }
         for (int i = 0; i < k; i++) {
             weights[i] = weights[i] < MIN_WEIGHT ? 0 : weights[i];
         }
         normalize(weights, 0);
-        return Rounding.roundAll(weights);
-    }
-
-    /** Weights of some components only. */
-    static float[] solve(double[][] products, double ridge, int[] indexes) {
-        float[] weights = new float[products.length];
-        float[] solved = solve(among(products, indexes), ridge);
-        for (int i = 0; i < indexes.length; i++) {
-            weights[indexes[i]] = solved[i];
+        float[] solved = new float[all.length];
+        for (int i = 0; i < k; i++) {
+            solved[chosen[i]] = Rounding.round(weights[i]);
         }
-        return weights;
+        return solved;
     }
 
     /** The products of some components, at least one, with each other. */
@@ -68,15 +65,15 @@ final class Stacking {
     }
 
     /** A few steps from the present weights. */
-    static void follow(double[][] products, double ridge, float[] weights, int steps) {
+    static void follow(double[][] products, float[] weights) {
         double best = best(products);
         double[] exact = new double[weights.length];
         double[] gradient = new double[weights.length];
         for (int i = 0; i < exact.length; i++) {
             exact[i] = Math.max(FLOOR, weights[i]);
         }
-        for (int step = 0; step < steps; step++) {
-            descend(products, ridge, best, exact, gradient);
+        for (int step = 0; step < ONLINE_STEPS; step++) {
+            descend(products, best, exact, gradient);
         }
         normalize(exact, FLOOR);
         for (int i = 0; i < exact.length; i++) {
@@ -92,14 +89,14 @@ final class Stacking {
         return best;
     }
 
-    private static void descend(double[][] products, double ridge, double best, double[] weights, double[] gradient) {
+    private static void descend(double[][] products, double best, double[] weights, double[] gradient) {
         if (!(best > 0)) {
             return;
         }
         int k = weights.length;
         double value = 0;
         for (int i = 0; i < k; i++) {
-            double sum = ridge * weights[i];
+            double sum = RIDGE * weights[i];
             for (int j = 0; j < k; j++) {
                 sum += products[i][j] / best * weights[j];
             }

@@ -104,10 +104,8 @@ final class Tail {
         int gone = Math.min(-slots, reach - 1);
         if (gone > 0) {
             double oldest = values[end - reach];
-            double[] kept = new double[reach];
-            Arrays.fill(kept, oldest);
-            System.arraycopy(values, end - reach, kept, gone, reach - gone);
-            System.arraycopy(kept, 0, values, 0, reach);
+            System.arraycopy(values, end - reach, values, gone, reach - gone);
+            Arrays.fill(values, 0, gone, oldest);
             end = reach;
         }
     }

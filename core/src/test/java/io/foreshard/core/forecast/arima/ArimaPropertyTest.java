@@ -78,8 +78,7 @@ class ArimaPropertyTest {
     @Test
     void coefficientsAndPartialAutocorrelationsAreInverse() {
         double[] unconstrained = {0.8, -1.1, 0.3, 0.05};
-        double[] coefficients = new double[4];
-        Stationarity.toCoefficients(unconstrained, 0, coefficients, 1);
+        double[] coefficients = Stationarity.toCoefficients(unconstrained, 0, 4, 1);
         double[] back = new double[4];
         assertTrue(Stationarity.toUnconstrained(coefficients, 1, back, 0));
         assertArrayEquals(unconstrained, back, 1e-9);

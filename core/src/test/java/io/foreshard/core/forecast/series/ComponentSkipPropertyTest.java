@@ -23,8 +23,7 @@ class ComponentSkipPropertyTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 5, 100, 337, 1000, 5000, 50_000})
     void smoothingDecaysToNothing(long zeros) {
-        SmoothingFit fit = new SmoothingFit(SERIES, 24);
-        fit.search(400);
+        SmoothingFit fit = new SmoothingFit(SERIES, 24, 400);
         assertSame(fit.at(400), fit.at(400), zeros, 1e-3);
     }
 

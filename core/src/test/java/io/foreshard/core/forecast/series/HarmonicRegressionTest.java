@@ -49,7 +49,7 @@ class HarmonicRegressionTest {
             for (int t = 0; t < 480; t++) {
                 series[t] -= 8 * Math.sin(2 * Math.PI * t / 24);
             }
-            assertEquals(-1, PiecewiseTrend.fit(series, true, 3, 0).slope(), 0.1, "seed " + seed);
+            assertEquals(-1, PiecewiseTrend.fit(series, true, 0).slope(), 0.1, "seed " + seed);
         }
     }
 

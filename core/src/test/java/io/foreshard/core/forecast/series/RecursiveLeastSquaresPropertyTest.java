@@ -136,8 +136,7 @@ class RecursiveLeastSquaresPropertyTest {
         Arrays.fill(series, 100, 200, constant);
         int[] lags = {1, 2, 3, 24};
         LagMoments moments = new LagMoments(series, lags, false, 0.99);
-        moments.advance(200);
-        AdaptiveRegression regression = moments.adaptive(1e-5);
+        AdaptiveRegression regression = moments.adaptiveAt(200);
         Tail tail = Tail.of(regression.reach(), Bounds.of(series, new Scale(0, 1)));
         Arrays.stream(series).forEach(tail::push);
         for (int t = 0; t < 100_000; t++) {

@@ -115,8 +115,7 @@ class SeriesForecasterPropertyTest {
     @MethodSource("seeds")
     void followingOnEqualsFilteringFromTheStart(long seed) {
         double[] series = counts(seed, 300);
-        SmoothingFit fit = new SmoothingFit(series, 24);
-        fit.search(200);
+        SmoothingFit fit = new SmoothingFit(series, 24, 200);
         Smoothing followed = fit.at(200);
         for (int t = 200; t < 300; t++) {
             followed.update(series[t]);
