@@ -1,12 +1,19 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.flink.analyzer.CustomerAgenda.Due;
+import io.foreshard.flink.wire.RecordType;
+import io.foreshard.schemas.MapScope;
+import io.foreshard.schemas.ShardMapChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
@@ -58,12 +65,23 @@ final class Customer {
         /** As release 0.1 stored them; each is moved when it is needed. */
         private final MapState<String, byte[]> packedItems;
 
+        /**
+         * The shard map's entries, of items and of the customer. Kept as long as the map keeps them, since they are the exceptions. A removed
+         * entry stays with its revision, so that an older change cannot bring it back.
+         */
+        private final MapState<String, ShardMapChange> itemEntries;
+
+        private final ValueState<ShardMapChange> entry;
+
         Store(RuntimeContext context) {
             agendas = context.getState(AGENDA);
             items = context.getMapState(new MapStateDescriptor<>(
                     "tracked-items", context.createSerializer(Types.STRING), new TrackedItemSerializer()));
             packedItems = context.getMapState(new MapStateDescriptor<>(
                     "items", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+            RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
+            itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
+            entry = context.getState(new ValueStateDescriptor<>("customer-entry", change));
         }
 
         /** @param customerId the current key */
@@ -72,13 +90,31 @@ final class Customer {
         }
     }
 
-    boolean mapped() {
-        return mapped;
+    /** The item's own entry, else its customer's, else the rule; most customers have none and cost nothing. */
+    Home homeOf(ItemId item, DefaultRule rule) throws Exception {
+        if (!mapped) {
+            return rule.homeOf(item);
+        }
+        Optional<Home> own = MapCheck.home(store.itemEntries.get(item.itemId()));
+        Optional<Home> found = own.isPresent() || rule.isOfTables(item) ? own : MapCheck.home(store.entry.value());
+        return found.orElseGet(() -> rule.homeOf(item));
     }
 
-    void setMapped() {
+    /** Stores a change of the shard map; false if a newer one of this entry is known. */
+    boolean apply(ShardMapChange change) throws Exception {
         changed |= !mapped;
         mapped = true;
+        boolean ofItem = change.getScope() == MapScope.ITEM;
+        ShardMapChange known = ofItem ? store.itemEntries.get(change.getItemId()) : store.entry.value();
+        if (known != null && known.getRevision() >= change.getRevision()) {
+            return false;
+        }
+        if (ofItem) {
+            store.itemEntries.put(change.getItemId(), change);
+        } else {
+            store.entry.update(change);
+        }
+        return true;
     }
 
     /** {@link CustomerAgenda#NO_TIMER} if there are no items. */

@@ -15,7 +15,6 @@ record CustomerVisit(
         Moment moment,
         Results results,
         ItemEvaluation evaluation,
-        CustomerHomes homes,
         DefaultRule rule,
         int maximumItems) {
 
@@ -49,7 +48,7 @@ record CustomerVisit(
         for (String itemId : concerned) {
             countPending(itemId); // with the home that it had
         }
-        if (homes.apply(change, customer)) {
+        if (customer.apply(change)) {
             for (String itemId : concerned) {
                 rescore(itemId);
             }
@@ -139,6 +138,6 @@ record CustomerVisit(
 
     private ItemContext context(String itemId, TrackedItem item, DefaultRule byRule) throws Exception {
         ItemId id = new ItemId(customer.id, itemId);
-        return new ItemContext(id, item, homes.homeOf(customer, id, byRule), moment, results);
+        return new ItemContext(id, item, customer.homeOf(id, byRule), moment, results);
     }
 }

@@ -36,7 +36,6 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private transient Directives directives;
     private transient ItemEvaluation evaluation;
     private transient Customer.Store customers;
-    private transient CustomerHomes homes;
     private transient AnalyzerMetrics metrics;
 
     /** End of the window in which customers without a timer were looked for; {@link Long#MAX_VALUE} once there are none. */
@@ -68,7 +67,6 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     @Override
     public void open(OpenContext context) {
         customers = new Customer.Store(getRuntimeContext());
-        homes = new CustomerHomes(getRuntimeContext());
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
         searchedUpTo = Long.MIN_VALUE;
     }
@@ -155,7 +153,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private CustomerVisit visit(String customerId, Moment moment, Results results) throws Exception {
         int maximumItems = settings.analyzer().maximumItemsPerCustomer();
         Customer customer = customers.get(customerId);
-        return new CustomerVisit(customer, moment, results, evaluation, homes, directives.rule(), maximumItems);
+        return new CustomerVisit(customer, moment, results, evaluation, directives.rule(), maximumItems);
     }
 
     private Moment moment(long watermark, long processingTime) {

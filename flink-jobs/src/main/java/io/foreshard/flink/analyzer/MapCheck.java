@@ -1,6 +1,7 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.flink.wire.RecordCheck;
@@ -27,10 +28,17 @@ final class MapCheck implements RecordCheck<ShardMapChange> {
     }
 
     private static Optional<String> violationOfEntry(ShardMapChange change, @Nullable String itemId) {
-        var unused = CustomerHomes.home(change);
+        var unused = home(change);
         return change.getCustomerId() == null || itemId == null
                 ? Optional.of("an entry without a customer or an item")
                 : ItemId.violation(change.getCustomerId(), itemId);
+    }
+
+    /** Empty if there is no entry, or it is removed. */
+    static Optional<Home> home(@Nullable ShardMapChange change) {
+        return change == null || change.getPartition() == null
+                ? Optional.empty()
+                : Optional.of(new Home(new PartitionId(change.getPartition()), change.getEpoch()));
     }
 
     /** @throws IllegalArgumentException if it is none */
