@@ -7,6 +7,7 @@ import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,8 +18,6 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
 
     private static final int STEP_MILLIS = 100;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private static final Duration FAULT_TIMEOUT = Duration.ofMinutes(4);
 
     /** More would leave a small machine with nothing but starting JVMs. */
     private static final int FAULTS_AT_ONCE = 3;
@@ -77,11 +76,14 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             }
             if (System.nanoTime() - reported > REPORT_NANOS) {
                 reported = System.nanoTime();
-                progress.log(load.summary() + ", " + next + " of " + schedule.size() + " faults begun");
+                progress.log(load.summary() + ", " + next + " of " + schedule.size() + " faults due");
             }
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }
-        faults.awaitAll(FAULT_TIMEOUT);
+        int ended = done.values().stream().mapToInt(Integer::intValue).sum();
+        progress.log("the load continues until the last " + (next - ended) + " faults have ended");
+        // Each step of a fault has its own timeout. A rolling restart has many, and on a busy machine takes minutes.
+        faults.awaitAll(ChronoUnit.FOREVER.getDuration());
         stack.proxy().openAll();
         progress.log("the faults are over");
         TimeUnit.MILLISECONDS.sleep(AFTERMATH.toMillis());

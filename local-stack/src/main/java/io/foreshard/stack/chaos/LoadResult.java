@@ -20,7 +20,13 @@ public record LoadResult(List<Operation> history, Counts migrations, List<Violat
     private static final int MAX_STORIES = 50;
 
     /** How many migrations ended how. */
-    public record Counts(long committed, long aborted, long refused) {}
+    public record Counts(long committed, long aborted, long refused) {
+
+        @Override
+        public String toString() {
+            return committed + " migrations committed, " + aborted + " aborted, " + refused + " refused";
+        }
+    }
 
     public LoadResult {
         history = List.copyOf(history);
