@@ -181,7 +181,7 @@ final class CustomerRecords {
                 work(change.decision(), call.command().kind(), rows),
                 rows,
                 maxRows,
-                TableGroupStore.FEW_BYTES);
+                2 * TableGroupStore.FEW_BYTES);
     }
 
     private Optional<CommandOutcome> outcome(Call call, OwnerRecord after, long version, ResultSet row)

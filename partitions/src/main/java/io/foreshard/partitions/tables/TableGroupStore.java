@@ -126,8 +126,9 @@ public final class TableGroupStore implements RowItems {
         return queued(false, start).thenCompose(rest -> rest);
     }
 
+    /** A freeze returns more than few rows: the customer may have grown since the rehearsal. */
     private CommandOutcome perform(Call call, Supplier<Optional<String>> rows) {
-        return pool.write(connection -> records.execute(connection, call, rows, fewRows));
+        return pool.write(connection -> records.execute(connection, call, rows, 2 * fewRows));
     }
 
     /** Rows that do not fit here end the attempt; after other failures the command is repeated. */

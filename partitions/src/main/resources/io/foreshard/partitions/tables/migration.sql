@@ -140,18 +140,19 @@ $$;
 -- Returns how many rows of the batch were not written. p_conflict: a clause ON CONFLICT about the row t, or nothing.
 CREATE OR REPLACE FUNCTION foreshard_tables.insert_batch(p_group text, p_batch json, p_conflict text) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
-    v_fit record := foreshard_tables.require_columns(p_group, p_batch);
-    v_rows json := p_batch->'rows';
+    v_batch jsonb := p_batch; -- each access to a json value parses all of it
+    v_fit record := foreshard_tables.require_columns(p_group, (v_batch - 'rows')::json);
+    v_rows jsonb := v_batch->'rows';
     v_written bigint;
 BEGIN
-    IF json_typeof(v_rows) <> 'array' THEN
+    IF jsonb_typeof(v_rows) <> 'array' THEN
         RETURN 0;
     END IF;
     -- OFFSET 0: each array is parsed once, and not for each column.
-    EXECUTE format('INSERT INTO %s AS t (%s) OVERRIDING SYSTEM VALUE SELECT %s FROM (SELECT v::text[] AS r FROM json_array_elements_text($1) v OFFSET 0) a %s',
-        p_batch->>'name', v_fit.columns, v_fit.casts, p_conflict) USING v_rows;
+    EXECUTE format('INSERT INTO %s AS t (%s) OVERRIDING SYSTEM VALUE SELECT %s FROM (SELECT v::text[] AS r FROM jsonb_array_elements_text($1) v OFFSET 0) a %s',
+        v_batch->>'name', v_fit.columns, v_fit.casts, p_conflict) USING v_rows;
     GET DIAGNOSTICS v_written = ROW_COUNT;
-    RETURN json_array_length(v_rows) - v_written;
+    RETURN jsonb_array_length(v_rows) - v_written;
 END
 $$;
 

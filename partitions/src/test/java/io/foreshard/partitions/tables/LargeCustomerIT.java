@@ -10,6 +10,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand.Activate;
 import io.foreshard.core.store.StoreCommand.DeleteReleased;
@@ -90,6 +92,28 @@ class LargeCustomerIT {
         StoreFixture.done(shops.store(EU), large, new Release(fence, US));
         shops.execute(US, "INSERT INTO visits VALUES (42, 'there')");
         awaitNoLog();
+    }
+
+    /** Otherwise they would be read twice under the freeze, and take another round trip. */
+    @Test
+    void rowsComeWithTheFreezeIfTheCustomerHasBecomeLargeSinceTheRehearsal() throws SQLException {
+        ItemId growing = new ItemId("45", "shop");
+        String orders = "INSERT INTO orders (customer_id, amount) SELECT 45, -9 FROM generate_series(1, 1500)";
+        shops.execute(EU, "INSERT INTO customers (id, name) VALUES (45, 'Eve'); " + orders);
+        Fence fence = new Fence(8, 1);
+        InstallShadow install = new InstallShadow(fence, StoreFixture.snapshot(shops.store(EU), growing), 1);
+        StoreFixture.done(shops.store(US), growing, install);
+        shops.execute(EU, orders);
+
+        ItemSnapshot copy =
+                shops.store(EU).execute(growing, new Freeze(fence)).finalCopy().orElseThrow();
+
+        RowSource source = (RowSource) ((RowsValue) copy.value().orElseThrow()).source();
+        assertTrue(source.frozen().isPresent());
+        StoreFixture.done(shops.store(US), growing, new Prepare(fence, copy));
+        assertEquals(
+                3_000,
+                shops.rows(US, "SELECT FROM orders WHERE customer_id = 45").size());
     }
 
     @Test
