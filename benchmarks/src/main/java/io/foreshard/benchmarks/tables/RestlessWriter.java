@@ -12,24 +12,21 @@ final class RestlessWriter implements Runnable {
     private static final Set<String> ELSEWHERE = Set.of("FS001", "FS002", "55P03");
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final List<Shop> shops;
+    private final List<Connection> connections;
     private final long customer;
     private volatile boolean stops;
     private final AtomicLong purchases = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
 
-    RestlessWriter(List<Shop> shops, long customer) {
-        this.shops = shops;
+    /** @param connections to both shops, without autocommit; they stay open */
+    RestlessWriter(List<Connection> connections, long customer) {
+        this.connections = connections;
         this.customer = customer;
     }
 
     @Override
     public void run() {
-        try (Connection first = shops.get(0).connect();
-                Connection second = shops.get(1).connect()) {
-            List<Connection> connections = List.of(first, second);
-            first.setAutoCommit(false);
-            second.setAutoCommit(false);
+        try {
             int home = 0;
             long last = System.nanoTime();
             while (!stops) {

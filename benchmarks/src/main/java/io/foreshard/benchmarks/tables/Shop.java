@@ -24,6 +24,7 @@ import java.util.Optional;
 final class Shop implements AutoCloseable {
 
     static final String GROUP = "shop";
+    static final int PURCHASE_ROWS = 4;
 
     private static final TableGroupConfiguration TABLES = new TableGroupConfiguration(
             GROUP,
@@ -91,7 +92,7 @@ final class Shop implements AutoCloseable {
     void addCustomer(long customer, long rows) throws SQLException {
         execute("INSERT INTO customers (id, name) VALUES (" + customer + ", 'Ann');"
                 + " INSERT INTO orders (customer_id, amount) SELECT " + customer + ", 7 FROM generate_series(1, "
-                + rows / 4
+                + rows / PURCHASE_ROWS
                 + "); INSERT INTO order_lines SELECT id, n, 'pen' FROM orders, generate_series(1, 3) n WHERE customer_id = "
                 + customer + "; ANALYZE");
     }

@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         description = {
             "Starts two PostgreSQL that write to disk before they answer, and migrates customers of a shop between them, each beside a writer that never rests.",
             "A pause is the longest time between two purchases of the customer while it is migrated. It has no decision in etcd, and no round trips between regions.",
+            "A customer that has grown by half is replaced with a new one.",
             "The fence: purchases per second on tables with it and without, in turns."
         })
 public final class TablesBenchmark extends BenchmarkCommand {
@@ -59,10 +60,12 @@ public final class TablesBenchmark extends BenchmarkCommand {
             description = "rows of the customers; default ${DEFAULT-VALUE}")
     private List<Long> sizes = List.of();
 
-    @Option(names = "--moves", description = "of each customer; default ${DEFAULT-VALUE}")
+    @Option(names = "--moves", description = "for each size; default ${DEFAULT-VALUE}")
     private int moves = 20;
 
     private long epoch = 1;
+    private long customer;
+    private int givenUp;
     private double copySeconds;
 
     @Override
@@ -77,9 +80,8 @@ public final class TablesBenchmark extends BenchmarkCommand {
             report.put("throughput_with_fence", ratio);
             log("fence: %.3f of the purchases without it", ratio);
             List<Object> pauses = new ArrayList<>();
-            for (int i = 0; i < sizes.size(); i++) {
-                one.addCustomer(i + 1L, sizes.get(i));
-                pauses.add(pauses(List.of(one, two), i + 1L, sizes.get(i)));
+            for (long rows : sizes) {
+                pauses.add(pauses(List.of(one, two), rows));
             }
             report.put("pauses", pauses);
         }
@@ -124,49 +126,69 @@ public final class TablesBenchmark extends BenchmarkCommand {
         return count * (double) TimeUnit.SECONDS.toNanos(1) / (System.nanoTime() - start);
     }
 
-    private Map<String, Object> pauses(List<Shop> shops, long customer, long rows)
-            throws InterruptedException, SQLException {
-        RestlessWriter writer = new RestlessWriter(shops, customer);
-        Thread thread = new Thread(writer, "writer");
-        thread.start();
-        ItemId item = new ItemId(Long.toString(customer), Shop.GROUP);
-        double[] pauses = new double[moves];
-        int home = 0;
-        int given = 0;
-        for (int move = 0; move < moves; ) {
-            awaitPurchases(writer, thread);
-            var unused = writer.takeLongestMillis();
-            if (move(shops.get(home), shops.get(1 - home), item)) {
-                awaitPurchases(writer, thread);
-                pauses[move] = writer.takeLongestMillis();
-                home = 1 - home;
-                log("  move %d of %d: copied in %.1f s, pause %.0f ms", move + 1, moves, copySeconds, pauses[move]);
-                move++;
-            } else if (++given > ATTEMPTS * moves) {
-                throw new IllegalStateException("customer " + customer + " cannot be migrated");
+    private Map<String, Object> pauses(List<Shop> shops, long rows) throws InterruptedException, SQLException {
+        List<Double> all = new ArrayList<>();
+        givenUp = 0;
+        long largest = 0;
+        try (Connection first = shops.get(0).connect();
+                Connection second = shops.get(1).connect()) {
+            first.setAutoCommit(false);
+            second.setAutoCommit(false);
+            while (all.size() < moves) {
+                shops.get(0).addCustomer(++customer, rows);
+                RestlessWriter writer = new RestlessWriter(List.of(first, second), customer);
+                largest = Math.max(largest, moveUntilGrown(shops, writer, rows, all));
             }
         }
-        writer.stop();
-        thread.join();
-        long written = 4 * (rows / 4 + writer.purchases());
-        long found = shops.get(home).ordersAndLines(customer);
-        if (found != written) {
-            throw new IllegalStateException("customer " + customer + " has " + found + " rows of " + written);
-        }
+        double[] pauses = all.stream().mapToDouble(Double::doubleValue).toArray();
         double p50 = Percentiles.nearestRank(pauses, 50);
         double p95 = Percentiles.nearestRank(pauses, 95);
         log(
-                "%,d rows, %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up",
-                rows, found, p50, p95, moves, given);
+                "%,d rows, up to %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up",
+                rows, largest, p50, p95, moves, givenUp);
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("rows", rows);
-        report.put("rows_at_end", found);
+        report.put("rows_at_end", largest);
         report.put("moves", moves);
-        report.put("given_up", given);
+        report.put("given_up", givenUp);
         report.put("p50_ms", p50);
         report.put("p95_ms", p95);
         report.put("max_ms", Percentiles.nearestRank(pauses, 100));
         return report;
+    }
+
+    /**
+     * Moves the customer to and fro until the writer has added half to its size: a small one would soon be copied as a large one is.
+     *
+     * @return its rows in the end
+     */
+    private long moveUntilGrown(List<Shop> shops, RestlessWriter writer, long rows, List<Double> pauses)
+            throws InterruptedException, SQLException {
+        Thread thread = new Thread(writer, "writer");
+        thread.start();
+        ItemId item = new ItemId(Long.toString(customer), Shop.GROUP);
+        int home = 0;
+        do {
+            awaitPurchases(writer, thread);
+            var unused = writer.takeLongestMillis();
+            if (move(shops.get(home), shops.get(1 - home), item)) {
+                awaitPurchases(writer, thread);
+                double pause = writer.takeLongestMillis();
+                pauses.add(pause);
+                home = 1 - home;
+                log("  move %d of %d: copied in %.1f s, pause %.0f ms", pauses.size(), moves, copySeconds, pause);
+            } else if (++givenUp > ATTEMPTS * moves) {
+                throw new IllegalStateException("customer " + customer + " cannot be migrated");
+            }
+        } while (pauses.size() < moves && Shop.PURCHASE_ROWS * writer.purchases() < rows / 2);
+        writer.stop();
+        thread.join();
+        long written = Shop.PURCHASE_ROWS * (rows / Shop.PURCHASE_ROWS + writer.purchases());
+        long found = shops.get(home).ordersAndLines(customer);
+        if (found != written) {
+            throw new IllegalStateException("customer " + customer + " has " + found + " rows of " + written);
+        }
+        return found;
     }
 
     /** Some, so that the writer is back in its rhythm. */
