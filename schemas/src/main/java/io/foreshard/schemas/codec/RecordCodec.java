@@ -2,6 +2,7 @@ package io.foreshard.schemas.codec;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
@@ -62,7 +63,7 @@ public final class RecordCodec<T extends SpecificRecord> {
         return fast;
     }
 
-    /** A codec that reads this version's records only. */
+    /** A codec that reads the records of this version and of earlier releases only. */
     public static <T extends SpecificRecord> RecordCodec<T> of(Class<T> type) {
         return of(type, SchemaSource.NONE);
     }
@@ -123,7 +124,7 @@ public final class RecordCodec<T extends SpecificRecord> {
     }
 
     private Decoded<T> resolveAndRead(long writtenWith, byte[] bytes) {
-        Optional<Schema> found = source.find(writtenWith);
+        Optional<Schema> found = released(writtenWith).or(() -> source.find(writtenWith));
         if (found.isEmpty()) {
             return Decoded.rejected(
                     RejectionReason.UNKNOWN_SCHEMA,
@@ -143,6 +144,16 @@ public final class RecordCodec<T extends SpecificRecord> {
             otherReaders.put(writtenWith, resolving);
         }
         return read(resolving, bytes);
+    }
+
+    /** The version of an earlier release: programs written against it had no need to publish it. */
+    private Optional<Schema> released(long writtenWith) {
+        String name = "released/" + schema.getName() + "-" + SingleObject.hex(writtenWith) + ".avsc";
+        try (InputStream json = RecordCodec.class.getResourceAsStream(name)) {
+            return json == null ? Optional.empty() : Optional.of(new Schema.Parser().parse(json));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + name + " from the class path", e);
+        }
     }
 
     private Decoded<T> read(DatumReader<T> with, byte[] bytes) {

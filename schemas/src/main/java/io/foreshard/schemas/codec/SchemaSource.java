@@ -7,7 +7,7 @@ import org.apache.avro.Schema;
 @FunctionalInterface
 public interface SchemaSource {
 
-    /** Knows none: readers understand their own schema only. */
+    /** Knows none: readers understand their own schema and those of earlier releases only. */
     SchemaSource NONE = fingerprint -> Optional.empty();
 
     /**

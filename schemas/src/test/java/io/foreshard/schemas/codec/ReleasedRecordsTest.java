@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -19,7 +20,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumReader;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Records that release 0.1 left in its topics have the same fields for the present codec as for Avro's generic reader with the
@@ -80,6 +81,22 @@ class ReleasedRecordsTest {
         assertTrue(SCHEMAS.size() >= 15, () -> "schemas: " + SCHEMAS.size());
     }
 
+    /** The release read them without the topic, so programs written against it need not have published them. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SCHEMAS")
+    void aReleasedSchemaIsKnownWithoutTheSchemasTopic(Topic topic) {
+        RecordCodec<? extends SpecificRecord> codec = codec(topic);
+        Schema released = SCHEMAS.values().stream()
+                .filter(schema -> schema.getFullName().equals(codec.schema().getFullName()))
+                .findAny()
+                .orElseThrow();
+        byte[] withoutBody = SingleObject.headerOf(SingleObject.fingerprintOf(released));
+
+        RecordRejectedException rejected = assertThrows(RecordRejectedException.class, () -> codec.decode(withoutBody));
+
+        assertEquals(RejectionReason.MALFORMED_AVRO, rejected.reason(), rejected.getMessage());
+    }
+
     /** A program written against the release passes the fields of that time, in their order. */
     private static void requireReleasedConstructor(Schema released, IndexedRecord read) {
         Object[] values = released.getFields().stream()
@@ -94,8 +111,7 @@ class ReleasedRecordsTest {
 
     private static RecordCodec<? extends SpecificRecord> codec(Topic topic) {
         Class<?> type = SpecificData.get().getClass(topic.schema().orElseThrow());
-        return RecordCodec.of(
-                type.asSubclass(SpecificRecord.class), fingerprint -> Optional.ofNullable(SCHEMAS.get(fingerprint)));
+        return RecordCodec.of(type.asSubclass(SpecificRecord.class));
     }
 
     private static Object readGenerically(byte[] record) throws IOException {
