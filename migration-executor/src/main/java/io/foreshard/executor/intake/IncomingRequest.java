@@ -24,16 +24,18 @@ record IncomingRequest(
         TopicPartition partition,
         long offset,
         ItemId item,
+        PartitionId source,
+        PartitionId target,
         MigrationRequest request,
         Instant notBefore,
         Optional<Limit> heldBy) {
 
     IncomingRequest after(Instant time) {
-        return new IncomingRequest(partition, offset, item, request, time, heldBy);
+        return new IncomingRequest(partition, offset, item, source, target, request, time, heldBy);
     }
 
     IncomingRequest heldBy(Limit limit) {
-        return new IncomingRequest(partition, offset, item, request, notBefore, Optional.of(limit));
+        return new IncomingRequest(partition, offset, item, source, target, request, notBefore, Optional.of(limit));
     }
 
     /** Whether it waits for the end of another migration of the item: what a policy demands has to happen in any case. */
@@ -41,21 +43,13 @@ record IncomingRequest(
         return request.getTrigger() == RequestTrigger.POLICY;
     }
 
-    PartitionId source() {
-        return new PartitionId(request.getSourcePartition());
-    }
-
-    PartitionId target() {
-        return new PartitionId(request.getTargetPartition());
-    }
-
     /** The record to create: its times are clock times. */
     MigrationRecord toRecord(String executor, TimeScale scale, Instant now) {
         return new MigrationRecord(
                 request.getId(),
                 item,
-                new Home(source(), request.getExpectedEpoch()),
-                target(),
+                new Home(source, request.getExpectedEpoch()),
+                target,
                 MigrationState.PLANNED,
                 1,
                 executor,

@@ -1,6 +1,7 @@
 package io.foreshard.executor.intake;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.StartResult;
@@ -108,7 +109,14 @@ final class RequestQueue {
             return;
         }
         waiting.add(new IncomingRequest(
-                partition, offset, RequestRules.parse(request).orElseThrow(), request, Instant.MIN, Optional.empty()));
+                partition,
+                offset,
+                RequestRules.parse(request).orElseThrow(),
+                new PartitionId(request.getSourcePartition()),
+                new PartitionId(request.getTargetPartition()),
+                request,
+                Instant.MIN,
+                Optional.empty()));
     }
 
     /** Starts or refuses what can be, and takes in the results of what was started. */

@@ -140,6 +140,8 @@ class RequestRulesTest {
                 new org.apache.kafka.common.TopicPartition("t", 0),
                 1,
                 ITEM,
+                EU_1,
+                US_1,
                 request().build(),
                 Instant.MIN,
                 Optional.empty());

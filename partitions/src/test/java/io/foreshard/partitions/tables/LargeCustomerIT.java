@@ -111,6 +111,8 @@ class LargeCustomerIT {
         RowSource source = (RowSource) ((RowsValue) copy.value().orElseThrow()).source();
         assertTrue(source.frozen().isPresent());
         StoreFixture.done(shops.store(US), growing, new Prepare(fence, copy));
+        StoreFixture.done(shops.store(US), growing, new Activate(fence));
+        StoreFixture.done(shops.store(EU), growing, new Release(fence, US));
         assertEquals(
                 3_000,
                 shops.rows(US, "SELECT FROM orders WHERE customer_id = 45").size());
