@@ -46,8 +46,12 @@ public final class TablesBenchmark extends BenchmarkCommand {
 
     private static final PartitionId ONE = new PartitionId("one");
     private static final PartitionId TWO = new PartitionId("two");
-    private static final int ROUNDS = 15;
-    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
+    private static final int WARM_UP_ROUNDS = 50;
+    private static final int ROUNDS = 400;
+
+    /** Short, so that both sides meet the same disturbances of a shared machine. */
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
     private static final int ATTEMPTS = 20;
 
     @Option(names = "--out", required = true, description = "output: JSON")
@@ -104,11 +108,11 @@ public final class TablesBenchmark extends BenchmarkCommand {
             fenced.setAutoCommit(false);
             plain.setAutoCommit(false);
             double[] ratios = new double[ROUNDS];
-            for (int round = -1; round < ROUNDS; round++) {
+            for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
                 boolean fencedFirst = round % 2 == 0;
                 double first = perSecond(fencedFirst ? fenced : plain);
                 double second = perSecond(fencedFirst ? plain : fenced);
-                if (round >= 0) { // the first one warms up
+                if (round >= 0) {
                     ratios[round] = fencedFirst ? first / second : second / first;
                 }
             }
