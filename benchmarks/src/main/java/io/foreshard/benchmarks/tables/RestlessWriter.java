@@ -17,6 +17,7 @@ final class RestlessWriter implements Runnable {
     private volatile boolean stops;
     private final AtomicLong purchases = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
+    private volatile long refusedNanos;
 
     /** @param connections to both shops, without autocommit; they stay open */
     RestlessWriter(List<Connection> connections, long customer) {
@@ -28,14 +29,20 @@ final class RestlessWriter implements Runnable {
     public void run() {
         try {
             int home = 0;
+            boolean refused = false;
             long last = System.nanoTime();
             while (!stops) {
                 if (!buys(connections.get(home))) {
                     home = 1 - home;
+                    refused = true;
                     continue;
                 }
                 long now = System.nanoTime();
                 longestNanos.accumulateAndGet(now - last, Math::max);
+                if (refused) {
+                    refusedNanos = now - last;
+                    refused = false;
+                }
                 last = now;
                 purchases.incrementAndGet();
             }
@@ -60,6 +67,11 @@ final class RestlessWriter implements Runnable {
     /** Between two purchases since the last call. */
     double takeLongestMillis() {
         return longestNanos.getAndSet(0) / NANOS_PER_MILLI;
+    }
+
+    /** Between the last two purchases that had a refusal between them. */
+    double refusedMillis() {
+        return refusedNanos / NANOS_PER_MILLI;
     }
 
     long purchases() {

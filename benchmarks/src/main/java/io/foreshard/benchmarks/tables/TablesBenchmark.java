@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         description = {
             "Starts two PostgreSQL that write to disk before they answer, and migrates customers of a shop between them, each beside a writer that never rests.",
             "A pause is the longest time between two purchases of the customer while it is migrated. It has no decision in etcd, and no round trips between regions.",
+            "It includes every stall of the machine during a long copy; the cutover is only the wait in which purchases are refused.",
             "A customer that has grown by half is replaced with a new one.",
             "The fence: purchases per second on tables with it and without, in turns."
         })
@@ -71,6 +72,8 @@ public final class TablesBenchmark extends BenchmarkCommand {
     private long customer;
     private int givenUp;
     private double copySeconds;
+
+    private record Pause(double longestMillis, double cutoverMillis) {}
 
     @Override
     protected void run(ProgressLog progress) throws IOException, SQLException, InterruptedException {
@@ -131,7 +134,7 @@ public final class TablesBenchmark extends BenchmarkCommand {
     }
 
     private Map<String, Object> pauses(List<Shop> shops, long rows) throws InterruptedException, SQLException {
-        List<Double> all = new ArrayList<>();
+        List<Pause> all = new ArrayList<>();
         givenUp = 0;
         long largest = 0;
         try (Connection first = shops.get(0).connect();
@@ -144,12 +147,14 @@ public final class TablesBenchmark extends BenchmarkCommand {
                 largest = Math.max(largest, moveUntilGrown(shops, writer, rows, all));
             }
         }
-        double[] pauses = all.stream().mapToDouble(Double::doubleValue).toArray();
+        double[] pauses = all.stream().mapToDouble(Pause::longestMillis).toArray();
+        double cutoverP95 = Percentiles.nearestRank(
+                all.stream().mapToDouble(Pause::cutoverMillis).toArray(), 95);
         double p50 = Percentiles.nearestRank(pauses, 50);
         double p95 = Percentiles.nearestRank(pauses, 95);
         log(
-                "%,d rows, up to %,d in the end: pause p50 %.0f ms, p95 %.0f ms; %d moves, %d given up",
-                rows, largest, p50, p95, moves, givenUp);
+                "%,d rows, up to %,d in the end: pause p50 %.0f ms, p95 %.0f ms; cutover p95 %.0f ms; %d moves, %d given up",
+                rows, largest, p50, p95, cutoverP95, moves, givenUp);
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("rows", rows);
         report.put("rows_at_end", largest);
@@ -157,6 +162,7 @@ public final class TablesBenchmark extends BenchmarkCommand {
         report.put("given_up", givenUp);
         report.put("p50_ms", p50);
         report.put("p95_ms", p95);
+        report.put("cutover_p95_ms", cutoverP95);
         report.put("max_ms", Percentiles.nearestRank(pauses, 100));
         return report;
     }
@@ -166,7 +172,7 @@ public final class TablesBenchmark extends BenchmarkCommand {
      *
      * @return its rows in the end
      */
-    private long moveUntilGrown(List<Shop> shops, RestlessWriter writer, long rows, List<Double> pauses)
+    private long moveUntilGrown(List<Shop> shops, RestlessWriter writer, long rows, List<Pause> pauses)
             throws InterruptedException, SQLException {
         Thread thread = new Thread(writer, "writer");
         thread.start();
@@ -177,10 +183,12 @@ public final class TablesBenchmark extends BenchmarkCommand {
             var unused = writer.takeLongestMillis();
             if (move(shops.get(home), shops.get(1 - home), item)) {
                 awaitPurchases(writer, thread);
-                double pause = writer.takeLongestMillis();
+                Pause pause = new Pause(writer.takeLongestMillis(), writer.refusedMillis());
                 pauses.add(pause);
                 home = 1 - home;
-                log("  move %d of %d: copied in %.1f s, pause %.0f ms", pauses.size(), moves, copySeconds, pause);
+                log(
+                        "  move %d of %d: copied in %.1f s, pause %.0f ms, cutover %.0f ms",
+                        pauses.size(), moves, copySeconds, pause.longestMillis(), pause.cutoverMillis());
             } else if (++givenUp > ATTEMPTS * moves) {
                 throw new IllegalStateException("customer " + customer + " cannot be migrated");
             }
