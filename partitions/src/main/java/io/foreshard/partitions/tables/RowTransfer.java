@@ -101,7 +101,8 @@ final class RowTransfer {
                     }
                 });
         flush(buffer, writing);
-        atTarget(writing::endCopy);
+        atTarget(() -> Statements.call(
+                target, "SELECT foreshard_tables.analyze_copied(?, ?)", table.name(), writing.endCopy()));
     }
 
     private void flush(ByteArrayOutputStream buffer, CopyIn writing) {

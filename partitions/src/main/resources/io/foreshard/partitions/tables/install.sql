@@ -216,7 +216,7 @@ BEGIN
     FROM foreshard_tables.member m WHERE m.table_group = p_group;
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE ON foreshard_tables.owner TO %1$I;'
-        ' GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I', p_mover);
+        ' GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I; GRANT EXECUTE ON FUNCTION foreshard_tables.analyze_copied TO %1$I', p_mover);
 END
 $$;
 

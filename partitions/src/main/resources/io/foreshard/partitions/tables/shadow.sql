@@ -14,6 +14,23 @@ RETURNS TABLE (name text, columns text, condition text, header json) LANGUAGE sq
     WHERE m.table_group = p_group GROUP BY m.table_group, m.position ORDER BY m.position
 $$;
 
+-- In the transaction of a copy, if that has added more than a tenth to a table. Otherwise the application's first queries would be planned without these
+-- rows; after a vacuum meanwhile even for an empty table, which can make a join take hours. The lock keeps vacuum from the table until the commit.
+-- Autovacuum gives way after a second; for other holders of the lock no migration fails.
+CREATE OR REPLACE FUNCTION foreshard_tables.analyze_copied(p_table text, p_rows bigint) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '1500ms' AS $$
+BEGIN
+    IF p_table IN (SELECT name FROM foreshard_tables.member) AND p_rows > 1000 AND 10 * p_rows > (
+        SELECT sum(greatest(reltuples, 0)) FROM pg_class
+        WHERE relkind = 'r' AND oid IN (SELECT p_table::regclass UNION SELECT relid FROM pg_partition_tree(p_table::regclass))) THEN
+        EXECUTE 'ANALYZE ' || p_table;
+    END IF;
+EXCEPTION WHEN OTHERS THEN
+    RAISE WARNING 'table % was not analyzed after a copy: %', p_table, SQLERRM;
+END
+$$;
+REVOKE ALL ON FUNCTION foreshard_tables.analyze_copied FROM PUBLIC;
+
 -- Why the rows that writers touch cannot be logged; null if they can.
 CREATE OR REPLACE FUNCTION foreshard_tables.log_obstacle(p_group text) RETURNS text LANGUAGE sql STABLE AS $$
     SELECT min(format('table %s %s', m.name, CASE WHEN m.id IS NULL THEN 'has no primary key' ELSE 'does not reference the primary key of its parent' END))

@@ -23,7 +23,9 @@ import io.foreshard.core.store.StoreCommand.Release;
 import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreFixture;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -160,30 +162,63 @@ class LargeCustomerIT {
         }
     }
 
+    /** Two customers in the first shop. Only the test vacuums. */
+    private static void fill(TwoShops empty) throws SQLException {
+        for (PartitionId id : List.of(EU, US)) {
+            empty.execute(id, """
+                    ALTER TABLE visits ADD COLUMN id uuid PRIMARY KEY DEFAULT gen_random_uuid();
+                    ALTER TABLE orders SET (autovacuum_enabled = off);
+                    ALTER TABLE order_lines SET (autovacuum_enabled = off)""");
+            try (TableGroupInstallation installation = empty.installation(id)) {
+                installation.install(Optional.of(EU));
+            }
+        }
+        empty.execute(EU, """
+                INSERT INTO customers (id, name) VALUES (42, 'Ann'), (43, 'Bob');
+                INSERT INTO orders (customer_id, amount) SELECT 42, n FROM generate_series(1, 15000) n;
+                INSERT INTO orders (customer_id, amount) SELECT 43, n FROM generate_series(1, 500) n;
+                INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM orders""");
+    }
+
+    @Test
+    void theApplicationsFirstQueriesArePlannedWithTheRowsThatHaveArrived() throws SQLException, IOException {
+        try (TwoShops empty = new TwoShops()) {
+            fill(empty);
+            ItemId large = new ItemId("42", "shop");
+            Fence there = new Fence(7, 1);
+            InstallShadow install = new InstallShadow(there, StoreFixture.snapshot(empty.store(EU), large), 1);
+            StoreFixture.done(empty.store(US), large, install);
+            empty.execute(US, "VACUUM (ANALYZE, SKIP_LOCKED) orders, order_lines"); // as autovacuum does
+            StoreFixture.move(empty.store(EU), empty.store(US), large, there);
+
+            assertEquals(
+                    List.of("(order_lines,15000)", "(orders,15000)"),
+                    empty.rows(
+                            US, "SELECT relname, reltuples FROM pg_class WHERE relname IN ('orders', 'order_lines')"));
+            assertEquals(
+                    List.of("({42})"),
+                    empty.rows(
+                            US,
+                            "SELECT most_common_vals FROM pg_stats WHERE (tablename, attname) = ('orders', 'customer_id')"));
+        }
+    }
+
     /** A vacuum during the copy finds many pages without a row, and the planner then takes any join to be cheap. */
     @Test
     void statisticsFromTheTimeOfACopyHoldUpNoMigration() throws SQLException, IOException {
         try (TwoShops empty = new TwoShops()) {
-            for (PartitionId id : List.of(EU, US)) {
-                empty.execute(id, """
-                        ALTER TABLE visits ADD COLUMN id uuid PRIMARY KEY DEFAULT gen_random_uuid();
-                        ALTER TABLE orders SET (autovacuum_enabled = off);
-                        ALTER TABLE order_lines SET (autovacuum_enabled = off)""");
-                try (TableGroupInstallation installation = empty.installation(id)) {
-                    installation.install(Optional.of(EU));
-                }
-            }
-            empty.execute(EU, """
-                    INSERT INTO customers (id, name) VALUES (42, 'Ann'), (43, 'Bob');
-                    INSERT INTO orders (customer_id, amount) SELECT 42, n FROM generate_series(1, 15000) n;
-                    INSERT INTO orders (customer_id, amount) SELECT 43, n FROM generate_series(1, 500) n;
-                    INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM orders""");
+            fill(empty);
             ItemId large = new ItemId("42", "shop");
             ItemId small = new ItemId("43", "shop");
             Fence there = new Fence(7, 1);
             InstallShadow install = new InstallShadow(there, StoreFixture.snapshot(empty.store(EU), large), 1);
-            StoreFixture.done(empty.store(US), large, install);
-            empty.execute(US, "VACUUM ANALYZE orders, order_lines");
+            try (Connection vacuum = empty.connect(US);
+                    Statement statement = vacuum.createStatement()) {
+                statement.execute("BEGIN; LOCK orders, order_lines IN SHARE UPDATE EXCLUSIVE MODE");
+                StoreFixture.done(empty.store(US), large, install);
+                statement.execute("COMMIT");
+                statement.execute("VACUUM ANALYZE orders, order_lines");
+            }
             StoreFixture.move(empty.store(EU), empty.store(US), large, there);
             StoreFixture.move(empty.store(EU), empty.store(US), small, there);
 
