@@ -17,7 +17,7 @@ final class RestlessWriter implements Runnable {
     private volatile boolean stops;
     private final AtomicLong purchases = new AtomicLong();
     private final AtomicLong longestNanos = new AtomicLong();
-    private volatile long refusedNanos;
+    private final AtomicLong refusedNanos = new AtomicLong();
 
     /** @param connections to both shops, without autocommit; they stay open */
     RestlessWriter(List<Connection> connections, long customer) {
@@ -40,7 +40,7 @@ final class RestlessWriter implements Runnable {
                 long now = System.nanoTime();
                 longestNanos.accumulateAndGet(now - last, Math::max);
                 if (refused) {
-                    refusedNanos = now - last;
+                    refusedNanos.accumulateAndGet(now - last, Math::max);
                     refused = false;
                 }
                 last = now;
@@ -69,9 +69,9 @@ final class RestlessWriter implements Runnable {
         return longestNanos.getAndSet(0) / NANOS_PER_MILLI;
     }
 
-    /** Between the last two purchases that had a refusal between them. */
-    double refusedMillis() {
-        return refusedNanos / NANOS_PER_MILLI;
+    /** The same of purchases that had a refusal between them. */
+    double takeRefusedMillis() {
+        return refusedNanos.getAndSet(0) / NANOS_PER_MILLI;
     }
 
     long purchases() {

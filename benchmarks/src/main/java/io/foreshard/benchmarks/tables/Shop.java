@@ -26,6 +26,8 @@ final class Shop implements AutoCloseable {
     static final String GROUP = "shop";
     static final int PURCHASE_ROWS = 4;
 
+    private static final int COUNT_TIMEOUT_SECONDS = 600;
+
     private static final TableGroupConfiguration TABLES = new TableGroupConfiguration(
             GROUP,
             "customer_id",
@@ -88,20 +90,23 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    /** A customer with about this many rows in all tables. */
+    /** A customer with about this many rows in all tables, which are on the disk before anything is measured. */
     void addCustomer(long customer, long rows) throws SQLException {
         execute("INSERT INTO customers (id, name) VALUES (" + customer + ", 'Ann');"
                 + " INSERT INTO orders (customer_id, amount) SELECT " + customer + ", 7 FROM generate_series(1, "
                 + rows / PURCHASE_ROWS
                 + "); INSERT INTO order_lines SELECT id, n, 'pen' FROM orders, generate_series(1, 3) n WHERE customer_id = "
-                + customer + "; ANALYZE");
+                + customer);
+        execute("VACUUM ANALYZE");
+        execute("CHECKPOINT");
     }
 
     long ordersAndLines(long customer) throws SQLException {
         try (Connection connection = connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT count(DISTINCT id) + count(order_id) FROM orders"
-                        + " LEFT JOIN order_lines ON order_id = id WHERE customer_id = " + customer)) {
+                Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(COUNT_TIMEOUT_SECONDS);
+            ResultSet row = statement.executeQuery("SELECT count(DISTINCT id) + count(order_id) FROM orders"
+                    + " LEFT JOIN order_lines ON order_id = id WHERE customer_id = " + customer);
             row.next();
             return row.getLong(1);
         }

@@ -180,10 +180,10 @@ public final class TablesBenchmark extends BenchmarkCommand {
         int home = 0;
         do {
             awaitPurchases(writer, thread);
-            var unused = writer.takeLongestMillis();
+            var unused = takePause(writer);
             if (move(shops.get(home), shops.get(1 - home), item)) {
                 awaitPurchases(writer, thread);
-                Pause pause = new Pause(writer.takeLongestMillis(), writer.refusedMillis());
+                Pause pause = takePause(writer);
                 pauses.add(pause);
                 home = 1 - home;
                 log(
@@ -201,6 +201,10 @@ public final class TablesBenchmark extends BenchmarkCommand {
             throw new IllegalStateException("customer " + customer + " has " + found + " rows of " + written);
         }
         return found;
+    }
+
+    private static Pause takePause(RestlessWriter writer) {
+        return new Pause(writer.takeLongestMillis(), writer.takeRefusedMillis());
     }
 
     /** Some, so that the writer is back in its rhythm. */

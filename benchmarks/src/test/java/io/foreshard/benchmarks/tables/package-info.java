@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.benchmarks.tables;
+
+import org.jspecify.annotations.NullMarked;
