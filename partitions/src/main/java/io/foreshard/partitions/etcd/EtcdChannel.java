@@ -1,9 +1,15 @@
 package io.foreshard.partitions.etcd;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
 import io.foreshard.partitions.tls.ClientTls;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.time.Duration;
@@ -105,7 +111,9 @@ final class EtcdChannel implements AutoCloseable {
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .header("hasleader", "true") // a member that is cut off from the others refuses instead of waiting
                 .retryDelay(100)
-                .retryMaxAttempts(2);
+                .retryMaxAttempts(2)
+                .executorService(MoreExecutors.newDirectExecutorService())
+                .interceptor(new DirectAnswers());
         password = currentPassword();
         options.credentials()
                 .ifPresent(credentials ->
@@ -115,6 +123,16 @@ final class EtcdChannel implements AutoCloseable {
             secure(builder);
         }
         return builder.build();
+    }
+
+    /** A change of threads costs more than a call's own work. {@link EtcdClient} makes one for each answer, so gRPC and jetcd need none. */
+    private static final class DirectAnswers implements ClientInterceptor {
+
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
+            return next.newCall(method, unary ? options.withExecutor(MoreExecutors.directExecutor()) : options);
+        }
     }
 
     private void secure(ClientBuilder builder) {
