@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends calls to one server in batches, as group commit does: a call leaves immediately while fewer batches are under way than there are threads, and further ones
- * leave together as soon as a batch is answered. So a quiet server answers each call alone, and a busy one commits once for many. Thread-safe.
+ * Sends calls to one server in batches, as group commit does: a call leaves immediately while few are under way. Further ones leave together as soon as those are
+ * answered, or after a few milliseconds if a connection is free. So a quiet server answers each call alone, and a busy one commits once for many. Thread-safe.
  *
  * @param <C> a call
  * @param <R> its answer
@@ -29,6 +29,12 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_SECONDS = 10;
 
+    /** With so many calls under way or waiting, more of them are worth waiting for. */
+    private static final int BUSY_CALLS = 8;
+
+    /** After the last batch has left. A near server answers sooner, and for a distant one it is a small part of the round trip. */
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final Function<List<C>, List<R>> sender;
     private final int maxBatch;
     private final Supplier<RuntimeException> overloaded;
@@ -40,6 +46,11 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private final int maxPatientBatches;
 
     private int patientBatches;
+    private int callsUnderWay;
+    private long sentNanos;
+
+    /** Whether a thread waits to send the next batch. */
+    private volatile boolean lingers;
 
     private record Batch<C, R>(List<Waiting<C, R>> calls, boolean urgent) {}
 
@@ -91,7 +102,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             return answer;
         }
         waiting.add(new Waiting<>(call, urgent, calls.incrementAndGet(), System.nanoTime(), answer));
-        if (waitingTasks() >= threads.getCorePoolSize()) {
+        if ((lingers && waiting.size() < maxBatch) || waitingTasks() >= threads.getCorePoolSize()) {
             return answer; // those that are about to look will find it
         }
         try {
@@ -110,24 +121,56 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     /** Continues until nothing is left that may leave now: a call that found too many batches under way is sent here. */
     private void sendNext() {
         for (Batch<C, R> batch = take(); !batch.calls().isEmpty(); batch = take()) {
-            send(batch.calls());
-            if (!batch.urgent()) {
-                end();
-            }
+            send(new ArrayList<>(batch.calls()));
+            end(batch);
         }
     }
 
-    private synchronized void end() {
-        patientBatches--;
+    private synchronized void end(Batch<C, R> batch) {
+        patientBatches -= batch.urgent() ? 0 : 1;
+        callsUnderWay -= batch.calls().size();
+        if (waiting.isEmpty()) {
+            notifyAll(); // otherwise this thread sends them
+        }
+    }
+
+    /** Waits until the next batch may leave. Returns false if another thread does. */
+    private synchronized boolean awaitTurn() {
+        while (isWorthWaiting()) {
+            long left = sentNanos + LINGER_NANOS - System.nanoTime();
+            if (left <= 0) {
+                break;
+            }
+            if (lingers) {
+                return false;
+            }
+            lingers = true;
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                break;
+            } finally {
+                lingers = false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isWorthWaiting() {
+        int calls = waiting.size();
+        return callsUnderWay > 0 && calls > 0 && calls < maxBatch && callsUnderWay + calls >= BUSY_CALLS;
     }
 
     private synchronized Batch<C, R> take() {
         List<Waiting<C, R>> batch = new ArrayList<>();
-        Waiting<C, R> first = waiting.peek();
+        Waiting<C, R> first = awaitTurn() ? waiting.peek() : null;
         boolean urgent = first != null && first.urgent();
         if (first != null && (urgent || patientBatches < maxPatientBatches)) {
             waiting.drainTo(batch, maxBatch);
             patientBatches += urgent ? 0 : 1;
+            callsUnderWay += batch.size();
+            sentNanos = System.nanoTime();
         }
         return new Batch<>(batch, urgent);
     }

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +66,30 @@ class BatchQueueTest {
         copied.countDown();
         for (CompletableFuture<String> call : calls) {
             assertEquals("copy", call.get(2, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aBusyServerGetsCallsTogetherAlthoughConnectionsAreFree() throws Exception {
+        int calls = 40;
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        Function<List<String>, List<String>> server = batch -> {
+            sizes.add(batch.size());
+            return send(batch);
+        };
+        try (var shared = new BatchQueue<>("test", 64, 2 * calls, server, IllegalStateException::new)) {
+            long begin = System.nanoTime();
+            for (int i = 0; i < calls; i++) {
+                var unused = shared.call("copy", true);
+                LockSupport.parkNanos(500_000);
+            }
+            // None is answered, and all leave nevertheless.
+            while (sizes.stream().mapToInt(size -> size).sum() < calls) {
+                assertTrue(System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(2), sizes::toString);
+                TimeUnit.MILLISECONDS.sleep(1);
+            }
+            long lingers = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) / 10;
+            assertTrue(sizes.size() <= 8 + lingers, sizes::toString);
         }
     }
 
