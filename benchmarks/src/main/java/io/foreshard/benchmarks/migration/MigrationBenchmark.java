@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Migrations by real executors, beside the ceilings of etcd and of the stores, in one run. */
+/** Migrations by real executors: their throughput, and what they cost the clients of their items. */
 @Command(
         name = "migration",
         description = {
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Saturated: the migration of all items is requested together, and measured until everything is cleaned up. "
                     + "etcd_txn_per_migration and etcd_writes_per_migration come from etcd's own counters: "
                     + "transactions of any kind, and proposals to the Raft log.",
-            "Steady: all items move back at a fixed rate while writers write them as fast as they can; writer_dip is what "
+            "Steady: all items move back at a fixed rate while writers write them; writer_dip is what "
                     + "they lose, and write_us how long a write takes, before and during the moves. frozen_ms is "
                     + "how long the executors froze the items. pause_ms is how long a migration blocked the client of "
                     + "its item, from the first refused call to the next accepted write, measured by clients that "
@@ -32,10 +32,6 @@ public final class MigrationBenchmark extends BenchmarkCommand {
 
     @Mixin
     private MigrationPlan plan = new MigrationPlan();
-
-    @Option(names = "--operations-per-second", hidden = true, description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release 0.1 had it
-    private int retired;
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")
     private Path out = Path.of("");

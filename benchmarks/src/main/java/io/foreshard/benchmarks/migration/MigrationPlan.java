@@ -39,6 +39,11 @@ final class MigrationPlan {
     int writers = 4;
 
     @Option(
+            names = "--operations-per-second",
+            description = "of each writer, and of as many readers; by default writers never rest, and nobody reads")
+    int operationsPerSecond;
+
+    @Option(
             names = "--store-round-trip-millis",
             description = "added to every call of a store, for executors and clients alike; default ${DEFAULT-VALUE}")
     int storeRoundTripMillis = 0;
@@ -60,6 +65,7 @@ final class MigrationPlan {
         Limits.check("--concurrency", concurrency, 1, 1024);
         Limits.check("--moves-per-second", movesPerSecond, 0, 10_000);
         Limits.check("--writers", writers, 1, 64);
+        Limits.check("--operations-per-second", operationsPerSecond, 0, 100_000);
         Limits.check("--store-round-trip-millis", storeRoundTripMillis, 0, 1_000);
         Limits.check("--warm-up", warmUp, 1, MAX_ITEMS);
     }

@@ -189,7 +189,7 @@ final class MigrationRun {
         progress.log("steady: " + plan.movesPerSecond + " migrations per second beside writers");
         inParallel(items, client::locate);
         inParallel(others, client::locate);
-        try (Traffic traffic = new Traffic(client, items, value, plan.writers)) {
+        try (Traffic traffic = new Traffic(client, items, value, plan)) {
             // What is done for the first time takes many times as long as ever after, in clients too.
             int warmUp = Math.min(others.size(), STEADY_WARM_UP_SECONDS * plan.movesPerSecond);
             await(ask(others.subList(0, warmUp)).moves());
