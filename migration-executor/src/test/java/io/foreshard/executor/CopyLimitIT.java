@@ -52,7 +52,10 @@ class CopyLimitIT {
                 List<ItemId> items = items(client);
                 awaitRequestsTaken(first);
                 awaitRequestsTaken(second);
-                items.forEach(item -> client.send(client.request(item, TARGET).build()));
+                client.sendAll(items.stream()
+                        .map(item -> client.request(item, TARGET).build())
+                        .toList());
+                TimeUnit.SECONDS.sleep(2); // executors that were idle begin with a burst
                 List<Long> received = new ArrayList<>();
                 sample(servers, received, 10);
                 first.kill();

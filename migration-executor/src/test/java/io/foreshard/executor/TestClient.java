@@ -31,14 +31,17 @@ import io.foreshard.schemas.topics.ProducerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** What services and the planner do: write and read at the home, and ask for migrations. Thread-safe. */
@@ -180,6 +183,18 @@ public final class TestClient implements AutoCloseable {
     public String send(MigrationRequest request) {
         sendRaw(RecordKeys.ofCustomer(request.getCustomerId()), requests.encode(request));
         return request.getId();
+    }
+
+    /** Together: one after the other, hundreds take so long that executors are done with most before the last is sent. */
+    public void sendAll(List<MigrationRequest> all) throws Exception {
+        String topic = configuration.kafka().name(Topic.MIGRATION_REQUESTS);
+        List<Future<RecordMetadata>> sent = all.stream()
+                .map(request -> producer.send(new ProducerRecord<>(
+                        topic, RecordKeys.ofCustomer(request.getCustomerId()), requests.encode(request))))
+                .toList();
+        for (Future<RecordMetadata> each : sent) {
+            each.get(20, TimeUnit.SECONDS);
+        }
     }
 
     public void sendRaw(byte[] key, byte[] value) {
