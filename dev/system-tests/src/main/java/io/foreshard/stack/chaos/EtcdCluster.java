@@ -81,7 +81,7 @@ final class EtcdCluster {
         });
     }
 
-    /** Compaction, defragmentation of each member, end of the alarm: the runbook in {@code docs/operations.md}. */
+    /** Compaction, defragmentation of each member, end of the alarm: the runbook in {@code docs/runbook.md}. */
     void free() throws InterruptedException {
         int first = ports.get(0);
         repeat("etcd keeps its alarm", () -> {

@@ -118,7 +118,7 @@ final class FaultActions {
         }
     }
 
-    /** As {@code docs/operations.md} says. */
+    /** As {@code docs/upgrade.md} says. */
     private void restartServices() throws InterruptedException {
         for (String service : stack.services()) {
             hold(service, () -> stack.restartUntilReady(service));
