@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "reverse",
         description = {
             "Asks the executors to reverse the latest migration of an item.",
-            "During its cooldown that is fast: the old home still has a copy, which is brought up to date."
+            "The move back need not wait for the end of the cooldown."
         })
 final class ReverseCommand extends RequestCommand {
 
