@@ -19,13 +19,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The shard map in etcd. While etcd does not answer, the last known map or the default rule is used: a store that is not the home refuses
- * anyway, and names the home if it knows it. For the same reason the first request for a customer does not wait for a distant etcd: the
- * home that the rule names is asked while the map is read. Thread-safe.
+ * Finds homes in the shard map in etcd. While etcd does not answer, it uses the last known map or the default rule. That is safe, because a store that is not
+ * the home refuses, and names the home if it knows it. For the same reason, the first request for a customer does not wait for a distant etcd: it asks the
+ * home by the rule while the map is read. Thread-safe.
  */
 final class EtcdHomeMap implements HomeMap {
 
-    /** How long a request waits for etcd; it needs the rest of its time for the home. */
+    /** A request waits this long for etcd, because it needs the rest of its time for the home. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /** After this time without contact, requests do not wait for etcd. */

@@ -95,7 +95,7 @@ public final class ChangeFollower implements Runnable {
         ends.forEach(consumer::seek);
         partitions.forEach(partition -> gap(partition.partition()));
         LOG.info("following the changes of all partitions in topic '{}'", topic);
-        own.goesOn();
+        own.markConnected();
         while (!own.isOver() && !hasTopicGrown()) {
             consumer.poll(POLL).forEach(this::accept);
         }

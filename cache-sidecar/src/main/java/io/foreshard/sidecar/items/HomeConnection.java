@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one partition: its own threads and queues, so that a slow home does not delay the items of others, and a circuit breaker,
- * so that nothing waits for one that is down. Thread-safe.
+ * Sends operations to one partition. It has its own threads and queues, so that a slow home does not delay the items of others, and a circuit breaker, so that
+ * nothing waits for a home that is down. Thread-safe.
  */
 final class HomeConnection implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class HomeConnection implements AutoCloseable {
     private static final int READS_PER_CALL = 1000;
     private static final int GROUPS_PER_BATCH = 256;
 
-    /** Of writes that share a call, as {@link HomeRequest.Write#size} counts: the first waits for the last. */
+    /** Writes that share a call are limited to this size by {@link HomeRequest.Write#size}, because the first of them waits for the last. */
     private static final long PROMPT_BATCH_BYTES = 32 << 10;
 
     private static final long PIPELINE_BATCH_BYTES = WriteSequence.MAX_BATCH_BYTES;
@@ -46,7 +46,7 @@ final class HomeConnection implements AutoCloseable {
     private final Lane<HomeRequest.Write> pipelined;
     private final CircuitBreaker breaker;
 
-    /** Clients get no details of a store. */
+    /** A store's errors go to the log, because clients get no details of them. */
     private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
     HomeConnection(PartitionStore store, Homes.Settings settings, Homes homes) {
@@ -106,8 +106,8 @@ final class HomeConnection implements AutoCloseable {
     }
 
     /**
-     * A new request is refused immediately; one that was accepted before and is repeated waits for another turn, and so does one of a pipeline, whose client
-     * cannot send much more meanwhile.
+     * Refuses a new request immediately. A repeated request waits for another turn, and so does one of a pipeline, whose client cannot send much more
+     * meanwhile.
      */
     private void queueIsFull(HomeRequest<?> request) {
         String full = "too many operations are waiting for it";

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cache of this process, bounded in bytes, and the floors under it: it never holds a state below one that this process has served,
- * written or seen in a change log. Thread-safe.
+ * Caches items in this process, within a limit in bytes. Its floors keep it from ever holding an older state of an item than this process has served, written
+ * or seen in a change log. Thread-safe.
  */
 public final class LocalCache {
 
@@ -22,8 +22,8 @@ public final class LocalCache {
     private volatile Consumer<Key> unusedPrefetch = key -> {};
 
     /**
-     * @param maxBytes 0 keeps nothing
-     * @param allowed whether policies allow a copy of this key here; asked at the last moment, so that a purge misses nothing
+     * @param maxBytes the limit; 0 keeps nothing
+     * @param allowed whether policies allow a copy of this key here; it is asked at the last moment, so that a purge misses nothing
      */
     public LocalCache(long maxBytes, Floors floors, Predicate<Key> allowed) {
         this.off = maxBytes == 0;
@@ -47,17 +47,17 @@ public final class LocalCache {
         }
     }
 
-    /** Whether a copy of this key may be in this region. */
+    /** Returns whether a copy of this key may be in this region. */
     boolean allows(Key key) {
         return allowed.test(key);
     }
 
-    /** The copy that is held, valid or not. */
+    /** Returns the cached copy, whether or not it is still valid. */
     public @Nullable ItemCopy get(Key key) {
         return off ? null : copies.getIfPresent(key);
     }
 
-    /** Take it before reading from another source what is to be kept here. */
+    /** Returns a token, which the caller must take before it reads a copy that is to be cached. */
     public long token(Key key) {
         return floors.token(key.hash());
     }
@@ -105,34 +105,34 @@ public final class LocalCache {
         return kept[0];
     }
 
-    /** The clock was ahead when the one that is held was read: it is of no use any more. */
+    /** Returns whether the cached copy was read while the clock was ahead, which makes it useless. */
     private static boolean isFromFuture(ItemCopy held, ItemCopy next, long nowMillis) {
         return held.asOfMillis() > nowMillis && !next.stamp().isBelow(held.stamp());
     }
 
-    /** The item has this state now: nothing below it is served here any more. */
+    /** Records the item's present state, so that no older one is served any more. */
     public void written(Key key, Stamp stamp, long nowMillis) {
         floors.raise(key.hash(), stamp, nowMillis);
         dropIf(key, held -> held.stamp().isBelow(stamp));
     }
 
     /**
-     * This process wrote this state.
+     * Records a state that this process has written.
      *
-     * @param token taken before the home was asked
+     * @param token was taken before the home was asked
      */
     void wrote(Key key, Stamp stamp, long token, long nowMillis) {
         floors.confirm(key.hash(), stamp, nowMillis, token);
         dropIf(key, held -> held.stamp().isBelow(stamp));
     }
 
-    /** The home at this epoch is about to change: its copies are no longer kept up to date. */
+    /** Records that the home of this epoch is about to change, so its change log no longer keeps copies up to date. */
     public void closing(Key key, Stamp stamp, long nowMillis) {
         floors.close(key.hash(), stamp, nowMillis);
         dropIf(key, held -> held.home().epoch() <= stamp.epoch());
     }
 
-    /** Also waits for a fill that has passed the floor and is not visible yet: {@code computeIfPresent} would miss it. */
+    /** Drops an outdated copy. It also waits for a fill that has passed the floor and is not visible yet, which {@code computeIfPresent} would miss. */
     private void dropIf(Key key, Predicate<ItemCopy> outdated) {
         ItemCopy unused = copies.asMap().compute(key, (k, held) -> {
             if (held == null || !outdated.test(held)) {
@@ -147,17 +147,17 @@ public final class LocalCache {
         ItemCopy unused = copies.asMap().computeIfPresent(key, (k, held) -> changed.apply(held));
     }
 
-    /** A client has read the item from its home although a prefetched copy may be here. */
+    /** Records that a client has read the item from its home although a prefetched copy may be here. */
     void markSuperseded(Key key) {
         dropped(get(key));
     }
 
-    /** The copy was fetched before any request. */
+    /** Records that the copy was fetched before any request. */
     void markPrefetched(ItemCopy copy, long untilMillis) {
         change(copy.key(), held -> held.isSameReadAs(copy) ? held.with(untilMillis, ItemCopy.Origin.AWAITED) : held);
     }
 
-    /** The first request for a prefetched copy has come: from now on it is kept like any other. */
+    /** Records the first request for a prefetched copy, which is kept like any other from now on. */
     void markRequested(Key key, long untilMillis) {
         change(
                 key,
@@ -171,7 +171,7 @@ public final class LocalCache {
         change(key, held -> held.keptUntilMillis() < untilMillis ? held.keptUntil(untilMillis) : held);
     }
 
-    /** Whether a copy that is not cached here, read elsewhere at {@code asOfMillis}, may be served. */
+    /** Returns whether a copy that was read elsewhere at {@code asOfMillis}, and is not cached here, may be served. */
     boolean admitsCopy(Key key, Stamp stamp, long asOfMillis) {
         return floors.admitsCopy(key.hash(), stamp, asOfMillis);
     }
@@ -184,7 +184,7 @@ public final class LocalCache {
         return copies.estimatedSize();
     }
 
-    /** Bytes held, roughly. */
+    /** Returns roughly how many bytes the cache holds. */
     public long bytes() {
         return copies.policy()
                 .eviction()

@@ -51,8 +51,8 @@ public final class AccessLog implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param producer stays the caller's to close; may block the log's own thread
-     * @param perSecond events sent; more are dropped and counted
+     * @param producer is closed by the caller, and may block the log's own thread
+     * @param perSecond the maximum rate of events; further ones are dropped and counted
      */
     public AccessLog(ReliableProducer producer, String topic, Region region, TimeScale timeScale, int perSecond) {
         this.producer = producer;
@@ -64,7 +64,7 @@ public final class AccessLog implements AutoCloseable {
         worker.start();
     }
 
-    /** How many of these accesses may be added; the others count as dropped. Never blocks. */
+    /** Returns how many of these accesses may be added, and counts the others as dropped. Never blocks. */
     public int admit(int wanted, long nowMillis) {
         int admitted = allowance.take(wanted, nowMillis);
         if (admitted < wanted) {
@@ -88,7 +88,7 @@ public final class AccessLog implements AutoCloseable {
         return sent.sum();
     }
 
-    /** Events that are not sent yet. */
+    /** Returns how many events are not sent yet. */
     public int depth() {
         return waiting.size();
     }

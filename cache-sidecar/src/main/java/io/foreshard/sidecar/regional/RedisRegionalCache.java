@@ -27,23 +27,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The region's Redis as cache. Each event loop reads over its own connection; fills, invalidations and purges wait in bounded queues.
- * While Redis does not answer it is skipped. A lost invalidation only wastes memory: what Redis returns is checked by the local cache's
- * floors and watermarks like any other copy. Thread-safe; nothing blocks the caller.
+ * Uses the region's Redis as a cache. Each event loop reads over its own connection, and fills, invalidations and purges wait in bounded queues. Redis is
+ * skipped while it does not answer. A lost invalidation only wastes memory, because the local cache's floors and watermarks check what Redis returns like any
+ * other copy. Thread-safe; no method blocks the caller.
  */
 public final class RedisRegionalCache implements RegionalCache {
 
-    /** How long a fill may take from read to write. */
+    /** A fill may take this long from its read to its write. */
     static final byte[] MARKER_MILLIS = "15000".getBytes(US_ASCII);
 
     private static final int MAX_CHANGES = 50_000;
     private static final int CHANGES_PER_BATCH = 256;
     private static final int MAX_PURGES = 100;
 
-    /** Of the copies that wait to be written. */
+    /** The copies that wait to be written may take this many bytes. */
     private static final long MAX_WAITING_BYTES = 64 << 20;
 
-    /** Of the copies in one command: Redis has to take them within the timeout. */
+    /** One command carries at most this many bytes of copies, so that Redis can take them within the timeout. */
     private static final long BYTES_PER_FILL = 1 << 20;
 
     private static final String KEYS_PER_PAGE = "1000";
@@ -70,8 +70,8 @@ public final class RedisRegionalCache implements RegionalCache {
     private record Purge(List<String> globs, Predicate<Key> forbidden) {}
 
     /**
-     * @param loops that read; stay the caller's to close
-     * @param timer for probes while Redis is down, which block for its timeout
+     * @param loops the event loops that read; the caller closes them
+     * @param timer runs the probes while Redis is down, each of which blocks until its timeout
      */
     public RedisRegionalCache(
             CacheConfiguration cache,
@@ -127,7 +127,7 @@ public final class RedisRegionalCache implements RegionalCache {
         boolean unused = change(new Change.Invalidation(key, stamp, closing));
     }
 
-    /** @return whether it will be made */
+    /** Queues a change, and returns whether it was accepted. */
     private boolean change(Change change) {
         if (!availability.isUp()) {
             return false;
@@ -159,7 +159,7 @@ public final class RedisRegionalCache implements RegionalCache {
         inCommands(fillings).forEach(this::fillAll);
     }
 
-    /** Splits them where a command would become too large. */
+    /** Splits fills where a command would become too large. */
     static List<List<Change.Filling>> inCommands(List<Change.Filling> all) {
         List<List<Change.Filling>> commands = new ArrayList<>();
         long bytes = 0;
@@ -194,7 +194,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
     }
 
-    /** The reply; empty if Redis is not available. */
+    /** Returns the reply to a command, which is empty if Redis is unavailable. */
     private List<byte[]> call(List<byte[]> command) {
         if (!availability.isUp()) {
             return List.of();
@@ -237,7 +237,7 @@ public final class RedisRegionalCache implements RegionalCache {
         }
     }
 
-    /** @return whether all that is forbidden is gone */
+    /** Returns whether all forbidden copies are gone. */
     private boolean purge(String glob, Predicate<Key> forbidden) {
         String pattern = RegionalRedis.PREFIX + glob;
         String cursor = "0";
@@ -263,7 +263,7 @@ public final class RedisRegionalCache implements RegionalCache {
         return new Key(Arrays.copyOfRange(name, RegionalRedis.PREFIX.length(), name.length));
     }
 
-    /** Whether it answers. */
+    /** Returns whether Redis answers. */
     public boolean isUp() {
         return availability.isUp();
     }

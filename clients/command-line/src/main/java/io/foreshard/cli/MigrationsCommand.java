@@ -87,7 +87,7 @@ final class MigrationsCommand extends DeploymentCommand {
         try (EtcdClient client = deployment.etcd()) {
             List<StoredRecord> chosen = new MigrationRecords(client)
                     .listAll().stream().filter(this::isAskedFor).toList();
-            MigrationTable table = new MigrationTable(
+            MigrationListing table = new MigrationListing(
                     deployment.configuration().toTopology(),
                     new ControlKeys(client).read(),
                     new CleanUpObstacles(client).byMigration(),
@@ -97,7 +97,7 @@ final class MigrationsCommand extends DeploymentCommand {
                 out().println(table.json(chosen));
             } else {
                 if (Help.Ansi.AUTO.enabled() && !chosen.isEmpty()) {
-                    out().println(MigrationTable.HEADER); // on a terminal; programs read the lines alone
+                    out().println(MigrationListing.HEADER); // on a terminal; programs read the lines alone
                 }
                 table.lines(chosen).forEach(out()::println);
             }

@@ -22,11 +22,11 @@ final class Signals {
     }
 
     static Signal ofCommand(long ticket, CommandOutcome outcome) {
-        return outcome.done() ? new Signal.Obeyed(ticket, outcome) : new Signal.Disobeyed(ticket, outcome);
+        return outcome.done() ? new Signal.Executed(ticket, outcome) : new Signal.Rejected(ticket, outcome);
     }
 
     static Signal ofBothCommands(Signal first, Signal second) {
-        return first instanceof Signal.Obeyed && second instanceof Signal.Disobeyed ? second : first;
+        return first instanceof Signal.Executed && second instanceof Signal.Rejected ? second : first;
     }
 
     /** A final copy without an answer takes nothing from the commit. */
@@ -38,9 +38,9 @@ final class Signals {
 
     /** Empty if it is not a store's answer to a command. */
     static Optional<CommandOutcome> outcome(Signal signal) {
-        if (signal instanceof Signal.Obeyed obeyed) {
+        if (signal instanceof Signal.Executed obeyed) {
             return Optional.of(obeyed.outcome());
         }
-        return signal instanceof Signal.Disobeyed refused ? Optional.of(refused.outcome()) : Optional.empty();
+        return signal instanceof Signal.Rejected refused ? Optional.of(refused.outcome()) : Optional.empty();
     }
 }

@@ -147,7 +147,7 @@ final class SmallCluster {
      */
     private void half(SmallState state, int executor, Migration at, Effect.Send now, Effect.Send then, List<Next> all) {
         SmallEffects.Done done = perform(state, now, at);
-        if (done.answer() instanceof Signal.Obeyed) {
+        if (done.answer() instanceof Signal.Executed) {
             Runner waiting = new Runner(at, Optional.of(then), Optional.empty());
             all.add(next(name(now), done.state(), executor, Optional.of(waiting)));
         } else {
@@ -192,7 +192,7 @@ final class SmallCluster {
 
     private SmallEffects.Done perform(SmallState state, Effect effect, Migration at) {
         SmallEffects.Done done = effects.perform(state, effect, at.epoch(), at.ticket());
-        if (done.answer() instanceof Signal.Disobeyed refused && done.state().hasRecord(at::owns)) {
+        if (done.answer() instanceof Signal.Rejected refused && done.state().hasRecord(at::owns)) {
             throw new Violation("the current claim is never refused", at.phase() + ": " + refused.outcome());
         }
         return done;

@@ -20,12 +20,12 @@ import org.apache.flink.util.OutputTag;
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal> {
 
-    /** Come about once per second, also while there are no accesses. */
+    /** Ticks come about once per second, also while there are no accesses. */
     static final OutputTag<Directive> TICKS = new OutputTag<>("ticks", DirectiveCodec.TYPE);
 
     private static final long TICK_MILLIS = 1000;
 
-    /** Items whose objects are used again in the next batch: together in memory, they are found several times as fast as new ones. */
+    /** The objects of up to this many items are reused in the next batch. They lie together in memory, so they are found several times as fast as new ones. */
     private static final int MAX_KNOWN = 100_000;
 
     private final long windowMillis;
@@ -34,7 +34,7 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
     private transient Counter bundles;
     private transient long nextTick;
 
-    /** Of the last access: most others fall into the same window, and a division takes long. */
+    /** The end of the last access's window is kept, because most accesses fall into the same window and a division is slow. */
     private transient long windowEndMillis;
 
     AccessCounting(WindowSize windows) {

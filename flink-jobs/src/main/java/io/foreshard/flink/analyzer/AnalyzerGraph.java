@@ -23,7 +23,7 @@ import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 
-/** How the analyzer's sources, operators and sinks are connected. */
+/** Connects the analyzer's sources, operators and sinks. */
 public final class AnalyzerGraph {
 
     private AnalyzerGraph() {}
@@ -39,7 +39,7 @@ public final class AnalyzerGraph {
         write(analyze(wiring.read(accessLogs(wiring.configuration())), map, parameters, settings), wiring);
     }
 
-    /** The job between its sources and its sinks. */
+    /** Builds the part of the job between its sources and its sinks. */
     public static AnalyzerStreams analyze(
             SingleOutputStreamOperator<Received<AccessEvent>> received,
             SingleOutputStreamOperator<Received<ShardMapChange>> map,
@@ -78,7 +78,7 @@ public final class AnalyzerGraph {
         wiring.writeByCustomer(results.anomalies(), Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId);
     }
 
-    /** The topic of accesses, as the job reads it. */
+    /** Describes how the job reads the topic of accesses. */
     public static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration) {
         AnalyzerSettings settings = AnalyzerSettings.of(configuration);
         AccessLogConfiguration mapping = mapping(configuration);
@@ -100,7 +100,7 @@ public final class AnalyzerGraph {
         }
     }
 
-    /** Entries of items and customers; a tombstone only means that an entry, removed before, is forgotten. */
+    /** Returns the map entries of items and customers. Tombstones are dropped, since they only clear an entry whose removal was published before. */
     private static DataStream<Signal> entries(SingleOutputStreamOperator<Received<ShardMapChange>> map) {
         return map.filter(change -> !change.tombstone() && isEntry(change.value()))
                 .name("map entries")

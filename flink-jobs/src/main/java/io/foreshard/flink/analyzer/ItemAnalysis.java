@@ -16,11 +16,12 @@ import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 
 /**
- * The analysis, keyed by customer: accesses and map entries come in by key, the default rule and what operators published by broadcast; scores go
- * out, runs and anomalies beside them. Recent accesses are counted immediately, those of a backlog when event time reaches the end of their window.
+ * Analyzes the items of each customer. Accesses and map entries arrive by key, and the default rule and the operators' parameters by broadcast. Scores are the
+ * main output, and runs and anomalies are side outputs. Recent accesses are counted immediately, and those of a backlog when event time reaches the end of
+ * their window.
  *
- * <p>Nothing waits for the shard map, since counting needs no home: a score before the rule was read is published for the rule over the configured
- * partitions, and again for the true home as soon as that is known.
+ * <p>Nothing waits for the shard map, since counting needs no home. A score that is due before the rule was read assumes a rule over the configured
+ * partitions, and is published again as soon as the true home is known.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, Directive, MobilityScore>
@@ -38,7 +39,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private transient Customer.Store customers;
     private transient AnalyzerMetrics metrics;
 
-    /** End of the window in which customers without a timer were looked for; {@link Long#MAX_VALUE} once there are none. */
+    /** Customers without a timer were last looked for at the end of this window. It is {@link Long#MAX_VALUE} once there are none. */
     private transient long searchedUpTo;
 
     ItemAnalysis(AnalyzerSettings settings) {
@@ -137,7 +138,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         void on(CustomerVisit visit) throws Exception;
     }
 
-    /** Timers cannot be set here. */
+    /** Visits every customer. Flink allows no timers to be set during this visit. */
     private void forEachCustomer(Context context, Collector<MobilityScore> out, Work work) throws Exception {
         Results results = new Results(out, context::output, metrics);
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());

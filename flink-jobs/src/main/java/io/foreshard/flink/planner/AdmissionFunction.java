@@ -22,9 +22,8 @@ import org.apache.flink.streaming.api.functions.co.KeyedCoProcessFunction;
 import org.apache.flink.util.Collector;
 
 /**
- * Admits requests as far as credits reach, those with the highest benefit first. Runs once, under one key, so that the requests of the whole cluster
- * are ranked against each other, over an interval of clock time. What does not fit or expires is refused with an event, with which the item stops
- * waiting.
+ * Admits requests while there are credits, those with the highest benefit first. It runs once, under one key, so that it ranks the requests of the whole
+ * cluster against each other. A request that does not fit into the queue or expires is refused with an event, which ends the item's wait.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AdmissionFunction
@@ -33,7 +32,7 @@ final class AdmissionFunction
 
     private static final long serialVersionUID = 1L;
 
-    /** Clock time over which requests are collected and ranked. */
+    /** Requests are collected for this much clock time before they are ranked. */
     private static final long INTERVAL_MILLIS = 200;
 
     private final PlannerSettings settings;
@@ -44,7 +43,7 @@ final class AdmissionFunction
     private transient Counter admitted;
     private transient Counter refused;
 
-    /** Requests without a credit when they were ranked last. */
+    /** This many requests got no credit in the last ranking. */
     private transient int heldBack;
 
     AdmissionFunction(PlannerSettings settings) {
@@ -116,7 +115,7 @@ final class AdmissionFunction
         refused.inc(events.size());
     }
 
-    /** At the end of the current interval; timers for the same time are one. */
+    /** Sets a timer for the end of the current interval. Flink merges timers for the same time. */
     private void scheduleAdmission(TimerService timers) {
         timers.registerProcessingTimeTimer((timers.currentProcessingTime() / INTERVAL_MILLIS + 1) * INTERVAL_MILLIS);
     }

@@ -25,10 +25,10 @@ import org.apache.flink.streaming.api.functions.co.KeyedBroadcastProcessFunction
 import org.apache.flink.util.Collector;
 
 /**
- * Decides for the items of one customer: takes every record about them in order, and looks at them again when their ticks
- * are due. Moves go out as requests, still to be admitted; prefetches, and what stays have brought, go out on the side.
+ * Decides for the items of one customer. It takes every record about them in order, and looks at them again when their ticks are due. Moves are the main
+ * output, as requests that are still to be admitted. Prefetch hints and entries of the ledger are side outputs.
  *
- * <p>While event time lags the clock by more than a bound it learns and emits nothing.
+ * <p>While event time lags the clock by more than a bound, it learns and emits nothing.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class PlacementFunction
@@ -162,7 +162,7 @@ final class PlacementFunction
         return new Dispatch(demands.constraints(), metrics, mode, now);
     }
 
-    /** Books an item's decisions, and those of the items that go with it, and keeps it. */
+    /** Dispatches the decisions for an item and for the items that move with it, and stores the item. */
     private void finish(
             PlannedItem item, List<PlacementDecision> decisions, Instant now, Dispatch dispatch, TimerService timers)
             throws Exception {

@@ -42,10 +42,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The move of one customer: its items move, the customer is handed over, and the items that were created meanwhile follow. Each item is an ordinary migration
- * with its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor needs no state.
+ * Moves one customer: its items move, the customer is handed over, and the items that were created meanwhile follow. Each item is an ordinary migration with
+ * its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor needs no state.
  *
- * <p>{@link #advance} blocks and is called by one thread at a time; {@link #onEvent} is called by any.
+ * <p>{@link #advance} blocks, and one thread at a time may call it. Any thread may call {@link #onEvent}.
  */
 final class CustomerMove {
 
@@ -74,7 +74,7 @@ final class CustomerMove {
     private final Deque<Map.Entry<ItemId, Home>> toRequest = new ArrayDeque<>();
     private final Map<String, ItemId> requested = new ConcurrentHashMap<>();
 
-    /** The items that were outside the target when this executor first looked. Later ones do not delay the handover. */
+    /** These items were outside the target when this executor first looked. Later ones do not delay the handover. */
     private @Nullable Set<ItemId> firstItems;
 
     private volatile @Nullable String failure;
@@ -125,7 +125,7 @@ final class CustomerMove {
         notBefore = Instant.now().plus(PAUSE);
     }
 
-    /** Takes the next step. What a server does not answer is tried again. */
+    /** Takes the next step. A step that a server does not answer is tried again at the next call. */
     void advance() {
         Instant now = Instant.now();
         try {

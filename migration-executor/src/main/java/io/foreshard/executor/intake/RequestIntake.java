@@ -31,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The executors' consumer group on {@code migration-requests}: each request goes to one of them. It keeps polling while it
- * takes nothing more, so that the group stays as it is. A thread of its own; {@link #stop} from any.
+ * Reads {@code migration-requests} as a member of the executors' consumer group, so that each request goes to one executor. It keeps polling while it accepts
+ * no more requests, so that the group does not rebalance. It runs on its own thread, and any thread may call {@link #stop}.
  */
 public final class RequestIntake implements Runnable {
 
-    /** Name of the consumer group, after the prefix of the topics. */
+    /** The consumer group has this name, after the prefix of the topics. */
     public static final String GROUP = "foreshard-executors";
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestIntake.class);
@@ -57,7 +57,7 @@ public final class RequestIntake implements Runnable {
     private final LimitedLog silence = LimitedLog.oncePerOutage(LOG);
     private long committedAtNanos = System.nanoTime();
 
-    /** What the intake hands its requests to. */
+    /** The parts of the executor that the intake works with. */
     public record Parts(
             PoliciesInForce policies,
             Stores stores,
@@ -69,7 +69,7 @@ public final class RequestIntake implements Runnable {
             SchemaSource schemas) {}
 
     /**
-     * @param incarnation what records name as the holder of their claim
+     * @param incarnation the name of this process in the records that it claims
      * @param ready whether requests may be judged yet
      */
     public RequestIntake(
@@ -113,7 +113,7 @@ public final class RequestIntake implements Runnable {
         loop.run();
     }
 
-    /** Takes requests with one consumer; when that is closed, which may still commit, what it was given is forgotten. */
+    /** Reads requests with one consumer. Its requests are forgotten only after it is closed, because closing may still commit offsets. */
     private final class Taking implements ConsumerLoop.Work {
 
         @Override
@@ -124,7 +124,7 @@ public final class RequestIntake implements Runnable {
                 commitNowAndThen(consumer);
                 hold(consumer);
                 consumer.poll(queue.isWorking() ? BUSY_POLL : IDLE_POLL).forEach(queue::received);
-                own.goesOn();
+                own.markConnected();
             }
             queue.work();
             commit(consumer);
@@ -137,7 +137,7 @@ public final class RequestIntake implements Runnable {
         }
     }
 
-    /** Pauses or resumes all partitions; the group notices neither. */
+    /** Pauses or resumes all partitions, which causes no rebalance. */
     private void hold(KafkaConsumer<byte[], byte[]> consumer) {
         boolean full = queue.isFull(maxWaiting) || limits.isAllPaused() || !ready.getAsBoolean();
         if (full) {
@@ -147,7 +147,7 @@ public final class RequestIntake implements Runnable {
         }
     }
 
-    /** A request that comes again has no second effect, so it does not matter how soon. */
+    /** Commits offsets at intervals. That is enough, because a repeated request has no second effect. */
     private void commitNowAndThen(KafkaConsumer<byte[], byte[]> consumer) {
         long now = System.nanoTime();
         if (now - committedAtNanos >= COMMIT_EVERY.toNanos()) {
@@ -157,7 +157,7 @@ public final class RequestIntake implements Runnable {
         }
     }
 
-    /** Polling does not fail while Kafka is away: it returns nothing, as when there are no requests. */
+    /** Checks the connection separately, because a poll returns nothing and does not fail while Kafka is unavailable. */
     private void watchContact(KafkaConsumer<byte[], byte[]> consumer) {
         double silentSeconds = consumer.metrics().values().stream()
                 .filter(metric -> metric.metricName().name().equals("last-heartbeat-seconds-ago"))
@@ -191,7 +191,7 @@ public final class RequestIntake implements Runnable {
         uncommitted.keySet().removeAll(partitions);
     }
 
-    /** What happens when partitions go to another executor. */
+    /** Handles the partitions that go to another executor. */
     private final class Leaving implements ConsumerRebalanceListener {
 
         private final KafkaConsumer<byte[], byte[]> consumer;

@@ -28,23 +28,23 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What was received and is neither started nor refused yet. Belongs to the thread of the intake; results come in from
- * others through a queue that holds no more than was received.
+ * Holds the requests that were received and are neither started nor refused yet. It belongs to the thread of the intake. Other threads deliver results through
+ * a queue that never holds more than was received.
  */
 final class RequestQueue {
 
     private static final Duration AGAIN = Duration.ofMillis(150);
 
-    /** When a request is tried again that waits for the end of another migration of its item. */
+    /** A request that waits for another migration of its item is tried again after this time. */
     private static final Duration AFTER_ANOTHER = Duration.ofSeconds(1);
 
-    /** So many times what may wait otherwise. */
-    private static final int MAX_WITHOUT_PLACE = 32;
+    /** Requests for busy partitions may fill the queue to this many times its normal size. */
+    private static final int BLOCKED_BACKLOG_FACTOR = 32;
 
-    /** How often those without a turn are judged: they may have expired meanwhile. */
+    /** Waiting requests are judged at this interval, because they may have expired. */
     private static final Duration JUDGE_EVERY = Duration.ofMillis(500);
 
-    /** What Kafka refuses now, for want of a right or a topic, it will refuse for a while. */
+    /** An answer that Kafka has refused is sent again only later, because a missing right or topic does not appear immediately. */
     private static final Executor ANSWER_AGAIN = CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS);
 
     private final RequestIntake.Parts parts;
@@ -57,11 +57,11 @@ final class RequestQueue {
     private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
     private final InstantSource clock = InstantSource.system();
     private List<IncomingRequest> waiting = new ArrayList<>();
-    private int withoutPlace;
+    private int blocked;
     private Instant judgedAt = Instant.MIN;
 
     /**
-     * @param incarnation what records name as the holder of their claim
+     * @param incarnation the name of this process in the records that it claims
      * @param ready whether requests may be judged yet
      */
     RequestQueue(
@@ -77,14 +77,14 @@ final class RequestQueue {
         this.codec = RecordCodec.of(MigrationRequest.class, parts.schemas());
     }
 
-    /** Whether requests wait for a slot, for the end of a pause, or for their turn to be tried again. */
+    /** Returns whether requests wait for a slot, for the end of a pause, or for another try. */
     boolean isWorking() {
         return !waiting.isEmpty();
     }
 
-    /** Whether no more should be received: those whose way has no place left hide others that may go. */
-    boolean isFull(int most) {
-        return waiting.size() - withoutPlace >= most || waiting.size() >= MAX_WITHOUT_PLACE * most;
+    /** Returns whether the intake should stop receiving. Requests for busy partitions hardly count, so that they do not starve the requests behind them. */
+    boolean isFull(int normalSize) {
+        return waiting.size() - blocked >= normalSize || waiting.size() >= BLOCKED_BACKLOG_FACTOR * normalSize;
     }
 
     OffsetTracker offsets() {
@@ -121,7 +121,7 @@ final class RequestQueue {
                 Optional.empty()));
     }
 
-    /** Starts or refuses what can be, and takes in the results of what was started. */
+    /** Starts or refuses the requests whose turn has come, and takes in the results of earlier ones. */
     void work() {
         takeResults();
         // The poll that brings the first partitions may bring requests, too.
@@ -134,7 +134,7 @@ final class RequestQueue {
         int free = parts.runner().free() - parts.customers().pending();
         boolean judgeAll = !now.isBefore(judgedAt.plus(JUDGE_EVERY));
         judgedAt = judgeAll ? now : judgedAt;
-        withoutPlace = 0;
+        blocked = 0;
         for (IncomingRequest incoming : before) {
             boolean early = now.isBefore(incoming.notBefore());
             boolean hasPlace = parts.runner().isFree(incoming.source(), incoming.target());
@@ -144,7 +144,7 @@ final class RequestQueue {
             }
             if (!hasTurn || parts.limits().isPaused(incoming.item(), incoming.source(), incoming.target())) {
                 waiting.add(early || hasTurn ? incoming : held(incoming));
-                withoutPlace += hasPlace ? 0 : 1;
+                blocked += hasPlace ? 0 : 1;
             } else {
                 free--;
                 start(incoming, now);
@@ -160,7 +160,7 @@ final class RequestQueue {
         return incoming.heldBy(Limit.MAX_MIGRATIONS);
     }
 
-    /** Only those that are there now: an answer that fails immediately is taken next time. */
+    /** Takes only the results that are there now, so that an answer that fails immediately cannot keep this loop running. */
     private void takeResults() {
         for (int left = results.size(); left > 0; left--) {
             results.remove().run();
@@ -207,7 +207,7 @@ final class RequestQueue {
                 incoming.offset());
     }
 
-    /** The offset counts as done once the answer is in Kafka; an answer that did not get there is given again. */
+    /** Sends an answer, and repeats it until it is in Kafka. Only then does the request's offset count as done. */
     private void settle(Supplier<CompletableFuture<Void>> answer, TopicPartition partition, long offset) {
         var unused = answer.get().whenComplete((sent, failure) -> {
             if (failure == null) {
@@ -218,14 +218,14 @@ final class RequestQueue {
         });
     }
 
-    /** The consumer is gone: whatever was not committed comes again. */
+    /** Forgets all requests after the consumer is gone. Kafka delivers the uncommitted ones again. */
     void forgetAll() {
         offsets.forgetAll();
         waiting.clear();
-        withoutPlace = 0;
+        blocked = 0;
     }
 
-    /** These partitions belong to another executor now, which gets the same requests. */
+    /** Forgets the requests of partitions that now belong to another executor, which gets them again. */
     void forget(Collection<TopicPartition> partitions) {
         offsets.forget(partitions);
         waiting.removeIf(incoming -> partitions.contains(incoming.partition()));

@@ -15,16 +15,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Judges a request by all that can be known without asking etcd or a store. Immutable, pure.
+ * Judges a request by all that can be known without asking etcd or a store. It is immutable and has no side effects.
  *
- * @param timeScale deadlines are event time
+ * @param timeScale converts the clock to the event time of deadlines
  */
 record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale timeScale) {
 
-    /** What changes from request to request. */
+    /** The facts that differ from request to request. */
     record Facts(Optional<OperatorPolicy> policy, Predicate<PartitionId> draining, Predicate<PartitionId> reachable) {}
 
-    /** Why the request itself makes no sense, whatever the time and the policies, or empty. */
+    /** Returns why a request is malformed, whatever the time and the policies, or empty if it is not. */
     Optional<Refusal> refusalOfForm(MigrationRequest request) {
         if (parse(request).isEmpty()) {
             return refuse(
@@ -50,7 +50,7 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         return Optional.empty();
     }
 
-    /** Why a request of valid form must not start now, or empty if it may. */
+    /** Returns why a well-formed request must not start now, or empty if it may. */
     Optional<Refusal> refusal(MigrationRequest request, ItemId item, Facts facts, Instant now) {
         Instant deadline = Instant.ofEpochMilli(request.getDeadline());
         Instant eventTime = timeScale.toEventTime(now);
@@ -66,7 +66,7 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         return byPolicy.isPresent() ? byPolicy : refusal(target, facts);
     }
 
-    /** @param demanded whether a policy demands the move: where the data may be goes before what stays unmoved */
+    /** @param demanded whether a policy demands the move, which then overrides an exclusion */
     private Optional<Refusal> refusal(OperatorPolicy policy, PartitionId target, boolean demanded) {
         if (policy.excluded() && !demanded) {
             return refuse(Refusal.Cause.POLICY_EXCLUDED, "policy " + policy.id() + " excludes the item");
@@ -95,7 +95,7 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         return Optional.empty();
     }
 
-    /** The item of a request, or empty if it has none. */
+    /** Returns the item of a request, or empty if it names none. */
     static Optional<ItemId> parse(MigrationRequest request) {
         try {
             return Optional.of(new ItemId(request.getCustomerId(), request.getItemId()));

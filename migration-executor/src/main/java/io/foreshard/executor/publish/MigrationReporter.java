@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** A count and an event for each transition and each refusal, and a log line for those that matter. Thread-safe. */
+/** Counts and publishes each transition and each refusal, and logs the important ones. Thread-safe. */
 public final class MigrationReporter implements MigrationObserver {
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationReporter.class);
 
-    /** The cause with which the move of a customer ends if something of it stays behind. */
+    /** The move of a customer ends with this cause if some of its items stay behind. */
     private static final String INCOMPLETE = "INCOMPLETE";
 
     private final MigrationEvents events;
@@ -87,7 +87,7 @@ public final class MigrationReporter implements MigrationObserver {
                         transition.inState().toMillis());
     }
 
-    /** Where a migration begins, decides and ends. */
+    /** Returns whether a migration begins, is decided or ends in this state. */
     private static boolean isMilestone(MigrationState to) {
         return switch (to) {
             case REGISTERED, COMMITTED, DONE, ABORTING, ABORTED -> true;
@@ -116,7 +116,7 @@ public final class MigrationReporter implements MigrationObserver {
         return send(events.replaced(replaced.record(), replaced.epoch(), by, clock.instant()));
     }
 
-    /** A request was refused; completes when the event is in Kafka. */
+    /** Reports a refused request. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> refused(MigrationRequest request, String cause, String detail) {
         LOG.info(
                 "migration {} of {}: refused, {} ({})",
@@ -128,7 +128,7 @@ public final class MigrationReporter implements MigrationObserver {
         return send(events.refused(request, cause, detail, clock.instant()));
     }
 
-    /** The move of a whole customer is recorded. */
+    /** Reports that the move of a whole customer is recorded. */
     public CompletableFuture<Void> customerAccepted(Move move) {
         logCustomer(move, "accepted");
         return send(events.ofCustomer(move, io.foreshard.schemas.MigrationState.REGISTERED, clock.instant())
@@ -136,7 +136,7 @@ public final class MigrationReporter implements MigrationObserver {
                 .build());
     }
 
-    /** All of a customer has moved; completes when the event is in Kafka. */
+    /** Reports that a whole customer has moved. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> customerMoved(Move move, Home home) {
         logCustomer(move, "done");
         return send(events.ofCustomer(move, io.foreshard.schemas.MigrationState.DONE, clock.instant())
@@ -145,7 +145,7 @@ public final class MigrationReporter implements MigrationObserver {
                 .build());
     }
 
-    /** The move of a customer has ended early, and what has moved stays at the target; completes when the event is in Kafka. */
+    /** Reports that the move of a customer has ended early; what has moved stays at the target. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> customerStopped(Move move, String why) {
         logCustomer(move, "stopped, because " + why);
         return send(events.ofCustomer(move, io.foreshard.schemas.MigrationState.ABORTED, clock.instant())

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FencePolicies implements Runnable {
 
-    /** How often it should be run. */
+    /** The caller should run it at this interval. */
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(FencePolicies.class);
@@ -40,7 +40,7 @@ public final class FencePolicies implements Runnable {
     private long repeatAtNanos = System.nanoTime();
 
     /**
-     * What the executor knows.
+     * Supplies what the executor knows.
      *
      * @param policies absent until they are known
      */

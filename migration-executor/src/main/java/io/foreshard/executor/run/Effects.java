@@ -21,13 +21,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Performs effects, each once, and turns every failure into the answer that there was none. Thread-safe; nothing blocks. */
+/** Performs each effect once, and turns every failure into the signal that no answer came. Thread-safe; no method blocks. */
 record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores, Limits limits, InstantSource clock) {
 
     /**
-     * Fails with defects only. What follows the answer must not block.
+     * Performs an effect. The result fails only on a defect, and its continuations must not block.
      *
-     * @param at the migration that asked for it
+     * @param at the migration that asked for the effect
      */
     CompletableFuture<Answer> perform(Effect effect, Migration at) {
         CompletableFuture<Answer> answer;
@@ -122,7 +122,7 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
     }
 
     private static Answer answer(CommandOutcome outcome, long ticket) {
-        return outcome.done() ? new Signal.Obeyed(ticket, outcome) : new Signal.Disobeyed(ticket, outcome);
+        return outcome.done() ? new Signal.Executed(ticket, outcome) : new Signal.Rejected(ticket, outcome);
     }
 
     private CompletableFuture<Answer> inspect(Effect.Inspect effect, long ticket) {
@@ -175,7 +175,7 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
         return new Signal.Declined(ticket, "the map names " + home.partition() + " at epoch " + home.epoch());
     }
 
-    /** A target that does not answer takes nothing from the commit: the copy is sent again after it. */
+    /** Commits while the final copy travels. A target that does not answer cannot stop the commit, and gets the copy again afterwards. */
     private CompletableFuture<Answer> cutOver(Effect.CutOver both, long ticket) {
         CompletableFuture<Optional<CommandOutcome>> prepared =
                 execute(both.prepare()).thenApply(Optional::of).exceptionally(failure -> Optional.empty());
@@ -187,7 +187,7 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
                                 : committed);
     }
 
-    /** Cross-region round trips of an effect, as seen from the executor's region. */
+    /** Returns how many round trips to other regions an effect takes from the executor's region. */
     static long roundTrips(Effect effect, RunSettings settings) {
         if (effect instanceof Effect.Send send) {
             return distant(send.partition(), settings);

@@ -25,12 +25,12 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * What holds migrations back: the operators' pauses, holds and cancellations, and the four limits of {@link Limit}, which count each time that they do.
- * Thread-safe.
+ * Decides what holds a migration back: the operators' pauses, holds and cancellations, and the four limits of {@link Limit}. It counts each time that a limit
+ * does so. Thread-safe.
  */
 public final class Limits {
 
-    /** Part of the migrations that one partition may take, so that a store that hangs holds up its own only. */
+    /** One partition may take this share of the migrations, so that a store that hangs delays only its own. */
     private static final double PARTITION_SHARE = 0.75;
 
     private static final Duration PAUSED_POLL = Duration.ofMillis(200);
@@ -44,30 +44,30 @@ public final class Limits {
     private volatile boolean stopping;
 
     /**
-     * A wait.
+     * A time for which a migration has to wait.
      *
-     * @param by the limit behind it; empty if an operator is
+     * @param by the limit that causes the wait; empty if an operator causes it
      */
     record Hold(Duration delay, Optional<Limit> by) {}
 
-    /** @param executors how many are alive, this one included: they share what stores have to bear */
+    /** @param executors returns how many executors are alive, including this one; they share the limit on copies */
     public Limits(RunSettings settings, Supplier<OperatorControls> controls, IntSupplier executors) {
         this.settings = settings;
         this.controls = controls;
         this.executors = executors;
     }
 
-    /** How often a limit has held something back. */
+    /** Returns how often a limit has held something back. */
     public long holds(Limit limit) {
         return holds.getOrDefault(limit, 0L);
     }
 
-    /** A request or a migration has to wait for this limit. */
+    /** Counts that a request or a migration has to wait for this limit. */
     public void held(Limit by) {
         holds.merge(by, 1L, Long::sum);
     }
 
-    /** Whether an operator wants nothing of this kind to begin or to freeze. */
+    /** Returns whether an operator has paused the migrations of this item, or those between these partitions. */
     public boolean isPaused(ItemId item, PartitionId source, PartitionId target) {
         OperatorControls now = controls.get();
         Optional<Region> from = settings.topology().regionOf(source);
@@ -75,7 +75,7 @@ public final class Limits {
         return (from.isPresent() && to.isPresent()) ? now.isPaused(item, from.get(), to.get()) : now.allPaused();
     }
 
-    /** Whether an operator wants nothing more to move into a partition. */
+    /** Returns whether an operator has stopped migrations into a partition. */
     public boolean isDraining(PartitionId partition) {
         return controls.get().isDraining(partition);
     }
@@ -84,32 +84,32 @@ public final class Limits {
         return controls.get().allPaused();
     }
 
-    /** From now on nothing is frozen any more: the executor is about to stop. */
+    /** Stops all further freezes, because the executor is about to stop. */
     public void stop() {
         stopping = true;
     }
 
-    /** Migrations in progress at one time. */
+    /** Returns how many migrations may be in progress at a time. */
     public int migrations() {
         return capped(ControlKeys.MAX_MIGRATIONS, settings.executor().concurrency());
     }
 
-    /** Of these, from or into one partition. */
+    /** Returns how many of the migrations in progress may go from or into one partition. */
     int migrationsPerPartition() {
         return Math.max(1, (int) (migrations() * PARTITION_SHARE));
     }
 
-    /** Whether an operator wants the item to stay where it is, ready to move. */
+    /** Returns whether an operator holds the item, so that it may be copied but not frozen. */
     boolean isHeld(ItemId item) {
         return controls.get().isHeld(item);
     }
 
-    /** The migrations that operators want aborted, by item. */
+    /** Returns the migrations that operators have cancelled, by item. */
     Map<ItemId, String> cancelled() {
         return controls.get().cancelled();
     }
 
-    /** Lets a migration freeze its item, which then counts as frozen, or answers what it waits for before it asks again. */
+    /** Lets a migration freeze its item, which then counts as frozen, or returns how long it has to wait before it asks again. */
     Optional<Hold> tryFreeze(Migration at) {
         ItemId item = at.record().item();
         if (stopping || isHeld(item) || isPaused(item, at.source(), at.target())) {
@@ -136,7 +136,7 @@ public final class Limits {
         return frozen.get();
     }
 
-    /** What a copy has to wait for, if anything; a frozen item never waits, but counts. */
+    /** Returns how long a copy has to wait, if at all. The copy of a frozen item never waits, but its bytes count. */
     Optional<Hold> copyHold(Effect effect, Migration at) {
         Effect sent = effect instanceof Effect.CutOver both ? both.prepare() : effect;
         if (!(sent instanceof Effect.Send copy) || copy.command().carried().isEmpty()) {
@@ -167,7 +167,7 @@ public final class Limits {
     }
 
     /**
-     * The copy of a customer's rows, which the target fetches itself, with the limit that it has to obey; empty for other effects.
+     * Adds the limit on bytes to a copy of a customer's rows, which the target fetches itself. Returns empty for other effects.
      *
      * @param held is notified of each wait
      * @param sent is notified of the bytes as they are sent
@@ -194,7 +194,7 @@ public final class Limits {
                 new StoreCommand.InstallShadow(install.fence(), copy, install.asOfMillis())));
     }
 
-    /** How often a copy counts: a small one will be followed by the final one, which then counts no more. */
+    /** Returns how often a copy's bytes count. A small item pays for its final copy in advance, so that the freeze need not wait for the limit. */
     private int sends(Migration at) {
         long bytes = at.copy().snapshot().map(ItemSnapshot::bytes).orElse(0L);
         boolean cutsOver =
@@ -211,7 +211,7 @@ public final class Limits {
         pace(partition).answered(tookNanos);
     }
 
-    /** New copies per second that may go into a partition whose store got slower; infinite if nothing is held back. */
+    /** Returns how many new copies per second may go into a partition whose store has become slower, or infinity if none is held back. */
     public double copiesPerSecond(PartitionId partition) {
         return pace(partition).copiesPerSecond();
     }

@@ -39,17 +39,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The migrations of one executor, one per item. All of them stop here immediately when the lease is no longer held; {@link Recovery} finds them again, here or
- * elsewhere. Thread-safe.
+ * Runs the migrations of one executor, at most one per item. All of them stop immediately when the executor loses its lease, and {@link Recovery} finds them
+ * again in this executor or another one. Thread-safe.
  */
 public final class MigrationRunner implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRunner.class);
 
-    /** Migrations on probation or in cooldown; above it nothing is started. */
+    /** No migration starts while this many are on probation or in cooldown. */
     private static final int MAX_RESTING = 20_000;
 
-    /** Ids and epochs of ended migrations that are remembered, so that a request that comes again has no second effect. */
+    /** The ids and epochs of this many ended migrations are remembered, so that a repeated request has no second effect. */
     private static final int ENDED_REMEMBERED = 200_000;
 
     private static final Duration RELEASE_AGAIN = Duration.ofSeconds(1);
@@ -104,18 +104,18 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** How many more may be started now. */
+    /** Returns how many more migrations may start now. */
     public int free() {
         return resting() >= MAX_RESTING ? 0 : limits.migrations() - working.get();
     }
 
-    /** Whether one more may be started now between these partitions: each must leave something to others. */
+    /** Returns whether another migration may start between these partitions, neither of which may take all places. */
     public boolean isFree(PartitionId source, PartitionId target) {
         int most = limits.migrationsPerPartition();
         return workingByPartition.getOrDefault(source, 0) < most && workingByPartition.getOrDefault(target, 0) < most;
     }
 
-    /** Migrations that wait: shadows for demand, moved items for the end of their cooldown. */
+    /** Returns how many migrations only wait: for demand at their shadow, or for the end of their cooldown. */
     public int resting() {
         return Math.max(0, running.size() - working.get());
     }
@@ -125,7 +125,7 @@ public final class MigrationRunner implements AutoCloseable {
                 running.values().stream().filter(RunningMigration::isCooling).count();
     }
 
-    /** How long the one that makes no progress has been in its state, those that are at rest left out; zero without any. */
+    /** Returns the longest time that a migration has been in its present state, without those that only wait. Returns zero if there is none. */
     public Duration longestInState() {
         Instant now = context.clock().instant();
         return running.values().stream()
@@ -140,14 +140,14 @@ public final class MigrationRunner implements AutoCloseable {
         return limits.frozen();
     }
 
-    /** What is under way here. */
+    /** Returns the migrations that this executor runs. */
     public List<Migration> list() {
         return running.values().stream()
                 .flatMap(one -> one.migration().stream())
                 .toList();
     }
 
-    /** What blocks the clean-up of migrations here, by their item. */
+    /** Returns what blocks the clean-up of this executor's migrations, by item. */
     public Map<ItemId, CleanUpObstacles.Obstacle> obstacles() {
         Map<ItemId, CleanUpObstacles.Obstacle> obstacles = new HashMap<>();
         running.forEach((item, own) -> own.obstacle()
@@ -157,7 +157,7 @@ public final class MigrationRunner implements AutoCloseable {
         return obstacles;
     }
 
-    /** Aborts what operators want aborted; call it a few times per second, since a cancellation may be older than the claim on its migration. */
+    /** Aborts the migrations that operators have cancelled. Call it a few times per second, since a migration may be taken over after its cancellation. */
     public void cancelAsAsked() {
         limits.cancelled().forEach((item, migrationId) -> {
             RunningMigration own = running.get(item);
@@ -167,14 +167,14 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** Aborts, hurries or cleans up what the policies no longer allow as it is; call it about once per second. */
+    /** Aborts, hurries or cleans up the migrations that conflict with the policies. Call it about once per second. */
     public void comply(PolicyCompliance compliance) {
         for (RunningMigration own : running.values()) {
             own.migration().flatMap(compliance::demanded).ifPresent(own::accept);
         }
     }
 
-    /** Whether a migration of the item is under way here, or this very attempt has ended here. */
+    /** Returns whether this executor runs a migration of the item, or has ended this very attempt. */
     boolean isKnown(StoredRecord stored) {
         Long endedAtEpoch = ended.getIfPresent(stored.record().migrationId());
         return running.containsKey(stored.record().item()) || (endedAtEpoch != null && endedAtEpoch == stored.epoch());
@@ -195,11 +195,11 @@ public final class MigrationRunner implements AutoCloseable {
             result.accept(StartResult.REPEATED);
             return;
         }
-        Own life = new Own(record, result);
-        RunningMigration migration = new RunningMigration(context, life, heldBy);
+        Bookkeeping listener = new Bookkeeping(record, result);
+        RunningMigration migration = new RunningMigration(context, listener, heldBy);
         RunningMigration other = running.putIfAbsent(record.item(), migration);
         if (other == null) {
-            life.onRest(false);
+            listener.onRest(false);
             migration.begin(context.protocol().begin(record, context.clock().instant()));
         } else {
             answer(judge(other, record), record, result);
@@ -232,7 +232,7 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** Whether a request is certain of another target than the one at which a migration on probation waits for demand. */
+    /** Returns whether a confident request names another target than a migration on probation. */
     private static boolean overrules(MigrationRecord wanted, RunningMigration own) {
         return wanted.verdict() == Verdict.CONFIDENT
                 && own.migration()
@@ -243,8 +243,8 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     /**
-     * Whether a request continues from where an earlier migration leaves the item, and that migration has nothing left to do but to clean up. It then gives up
-     * its cooldown, because an old copy is not worth keeping a busy item in the wrong region. The request waits for the clean-up, unless that does not get on.
+     * Returns whether a request starts at the target of an earlier migration that has only its clean-up left. That migration then gives up its cooldown,
+     * because an old copy is not worth keeping a busy item in the wrong region. The request waits for the clean-up, unless that is blocked.
      */
     private boolean isAboutToEnd(RunningMigration own, MigrationRecord existing, MigrationRecord wanted) {
         boolean continues = existing.state() == MigrationState.ABORTING
@@ -258,14 +258,14 @@ public final class MigrationRunner implements AutoCloseable {
         return continues && progresses && own.obstacle().isEmpty();
     }
 
-    /** Whether a request is certain of what a migration on probation waits to see. */
+    /** Returns whether a confident request names the same target as a migration on probation. */
     private static boolean confirms(MigrationRecord wanted, StoredRecord existing) {
         return wanted.verdict() == Verdict.CONFIDENT
                 && wanted.target().equals(existing.record().target())
                 && wanted.sourceHome().equals(existing.record().sourceHome());
     }
 
-    /** Passes a result on; without one nothing has happened, and the request is tried again. */
+    /** Passes a result on. If there is none, nothing has happened, and the request is tried again. */
     private static void answer(
             CompletableFuture<StartResult> judged, MigrationRecord wanted, Consumer<StartResult> result) {
         var unused = judged.whenComplete((given, failure) -> {
@@ -289,10 +289,10 @@ public final class MigrationRunner implements AutoCloseable {
             return;
         }
         MigrationRecord record = stored.get().record();
-        Own life = new Own(record, ignored -> {});
-        RunningMigration migration = new RunningMigration(context, life, Optional.empty());
+        Bookkeeping listener = new Bookkeeping(record, ignored -> {});
+        RunningMigration migration = new RunningMigration(context, listener, Optional.empty());
         if (running.putIfAbsent(item, migration) == null) {
-            life.onRest(false);
+            listener.onRest(false);
             LOG.info(
                     "migration {} of {} in state {} is taken over",
                     VisibleText.of(record.migrationId()),
@@ -302,7 +302,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
     }
 
-    /** Stops a migration in cooldown whose record is another one by now. */
+    /** Stops a migration in cooldown whose record has been replaced. */
     void dropIfReplaced(ItemId item, Optional<StoredRecord> known, long revision) {
         @Nullable RunningMigration own = running.get(item);
         if (own == null || !own.isCooling()) {
@@ -314,7 +314,7 @@ public final class MigrationRunner implements AutoCloseable {
                 .ifPresent(at -> own.halt());
     }
 
-    /** Stops acting on everything: other executors may have taken it over. */
+    /** Stops acting on all migrations, because other executors may have taken them over. */
     private void halt() {
         if (!running.isEmpty()) {
             LOG.warn("{} migrations released: the lease is lost", running.size());
@@ -322,7 +322,7 @@ public final class MigrationRunner implements AutoCloseable {
         running.values().forEach(RunningMigration::halt);
     }
 
-    /** Waits until nothing is frozen or half released; returns whether that came about in time. */
+    /** Waits until no item is frozen or half released, and returns whether that happened in time. */
     public boolean drain(Duration atMost) throws InterruptedException {
         long until = System.nanoTime() + atMost.toNanos();
         while (running.values().stream().anyMatch(RunningMigration::isCuttingOver)) {
@@ -341,7 +341,7 @@ public final class MigrationRunner implements AutoCloseable {
         running.clear();
     }
 
-    /** The lock goes before the entry here, so that it is never taken from a successor of this process. */
+    /** Releases the lock before it forgets the migration, so that it never removes the lock of a later migration in this process. */
     private void leave(ItemId item, RunningMigration last) {
         // At the end of the process all locks go at once, with the lease.
         if (!plane.lease().isHeld() || timer.isShutdown()) {
@@ -355,14 +355,14 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** The life of one migration here. Its methods are called under the migration's lock. */
-    private final class Own implements RunningMigration.Life {
+    /** Keeps the runner's counts and answers the request as one migration proceeds. Its methods are called under the migration's lock. */
+    private final class Bookkeeping implements RunningMigration.Listener {
 
         private final MigrationRecord wanted;
         private @Nullable Consumer<StartResult> result;
         private boolean works;
 
-        Own(MigrationRecord wanted, Consumer<StartResult> result) {
+        Bookkeeping(MigrationRecord wanted, Consumer<StartResult> result) {
             this.wanted = wanted;
             this.result = result;
         }

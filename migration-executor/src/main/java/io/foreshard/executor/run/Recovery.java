@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for migrations that nobody holds and takes them over, those whose items refuse writes first. As long as every record
- * has its lock a look costs two small reads; all are listed where a lock is missing, after this process was without a
- * lease, and now and then in any case. The listings may be a little old: the lock decides. Thread-safe.
+ * Finds migrations that no executor holds and takes them over, beginning with those whose items refuse writes. As long as every record has its lock, a check
+ * costs two small reads. All records are listed when a lock is missing, after this process was without a lease, and now and then in any case. A listing may be
+ * a little old, since the lock decides. Thread-safe.
  */
 public final class Recovery implements AutoCloseable {
 
@@ -52,7 +52,7 @@ public final class Recovery implements AutoCloseable {
     private final AtomicBoolean inDoubt = new AtomicBoolean(true);
     private long listedAtNanos = System.nanoTime();
 
-    /** Records that stay without a lock whatever is done here: they are no reason to list all again. */
+    /** This many records stay without a lock whatever this executor does, so they are no reason for another listing. */
     private long abandoned;
 
     private volatile int unreadable;
@@ -60,7 +60,7 @@ public final class Recovery implements AutoCloseable {
 
     /**
      * @param executor the name under which this process holds locks
-     * @param policiesAreKnown until then nothing is moved that need not be: a policy may forbid its target
+     * @param policiesAreKnown while this is false, a migration before its freeze is not taken over, because a policy may forbid its target
      */
     public Recovery(ControlPlane plane, MigrationRunner runner, String executor, BooleanSupplier policiesAreKnown) {
         this.plane = plane;
@@ -112,7 +112,7 @@ public final class Recovery implements AutoCloseable {
         listedAtNanos = System.nanoTime();
     }
 
-    /** Several at a time: each waits for etcd twice, and the items of some refuse writes meanwhile. */
+    /** Takes several migrations over at a time, because each waits for etcd twice, and some items refuse writes meanwhile. */
     private void takeOver(List<StoredRecord> orphans) {
         List<Callable<Object>> takeovers = orphans.stream()
                 .map(stored ->
@@ -129,7 +129,7 @@ public final class Recovery implements AutoCloseable {
         }
     }
 
-    /** Unreadable records without a lock, less the locks without a record. */
+    /** Returns the number of unreadable records without a lock, less the locks without a record. */
     static long abandoned(MigrationRecords.Listing all, Map<ItemId, String> holders) {
         long locked = all.records().stream()
                 .filter(stored -> holders.containsKey(stored.record().item()))
@@ -145,7 +145,7 @@ public final class Recovery implements AutoCloseable {
         unreadable = found.size();
     }
 
-    /** Migration records that this release could not read when it looked last. */
+    /** Returns how many migration records this release could not read in the last listing. */
     public int unreadableRecords() {
         return unreadable;
     }
@@ -173,7 +173,7 @@ public final class Recovery implements AutoCloseable {
         return policiesAreKnown || urgency(state) != BEFORE_FREEZE;
     }
 
-    /** What is frozen or committed hurts most; a cooldown hurts nobody. */
+    /** Ranks the states by their harm: a frozen or committed item blocks writers, while a cooldown blocks nobody. */
     private static int urgency(MigrationState state) {
         return switch (state) {
             case FROZEN -> 0;

@@ -22,10 +22,10 @@ final class Retries {
 
     private static final int MAX_DOUBLINGS = 16;
 
-    /** A failure that may pass by itself counts as an obstacle once it has happened this often in a row. */
+    /** A transient failure counts as an obstacle once it has happened this often in a row. */
     private static final int FAILURES_OF_AN_OBSTACLE = 5;
 
-    /** Messages that contain a time or an address may differ at each try. */
+    /** Reports are this far apart, because a message that contains a time or an address may differ at each try. */
     private static final Duration MIN_REPORT_INTERVAL = Duration.ofMinutes(1);
 
     private @Nullable Phase failingPhase;
@@ -47,7 +47,7 @@ final class Retries {
         if (signal instanceof Signal.Failed failed) {
             return failed(at, failed.why(), failed.lasting(), now);
         }
-        if (signal instanceof Signal.Disobeyed refused) {
+        if (signal instanceof Signal.Rejected refused) {
             return failed(at, "the store holds " + refused.outcome().record(), false, now);
         }
         if (at.phase() == failingPhase) {
@@ -99,22 +99,22 @@ final class Retries {
         return phase == Phase.DELETING || phase == Phase.DROPPING;
     }
 
-    /** What blocks the clean-up, as it was last reported. */
+    /** Returns what blocks the clean-up, as it was last reported. */
     Optional<String> obstacle() {
         return Optional.ofNullable(obstacle);
     }
 
-    /** Whether nothing is left to do but a deletion that is blocked. */
+    /** Returns whether only a blocked deletion is left to do. */
     boolean isDeletionBlocked() {
         return obstacle != null && deletes(failingPhase);
     }
 
-    /** How many tries of the clean-up have failed in a row. */
+    /** Returns how many tries of the clean-up have failed in a row. */
     int failures() {
         return failures;
     }
 
-    /** How long to wait before the migration's pending effect: nothing before its first try, then twice as long each time. */
+    /** Returns how long to wait before the pending effect: not at all before its first try, and then twice as long each time. */
     Duration backoff(Migration at) {
         boolean failing = at.phase() == failingPhase;
         int tries = failing ? Math.max(failures, at.attempt()) : at.attempt();

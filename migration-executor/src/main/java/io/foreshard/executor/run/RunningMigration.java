@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One migration in the hands of this executor: signals go in one at a time, effects go out to the workers, each answer comes
- * back with its ticket. Thread-safe.
+ * Drives one migration in this executor. It passes signals to the protocol one at a time and sends the effects to the workers. A ticket matches each answer to
+ * its effect. Thread-safe.
  */
 final class RunningMigration {
 
@@ -31,7 +31,7 @@ final class RunningMigration {
     private static final Duration HELD_POLL = Duration.ofMillis(500);
 
     private final RunnerContext context;
-    private final Life life;
+    private final Listener listener;
     private final Retries retries = new Retries();
     private @Nullable Migration migration;
     private @Nullable Transition planned;
@@ -46,26 +46,26 @@ final class RunningMigration {
     private Optional<Limit> heldBy;
 
     /** Is notified of the beginning and the end. Called under the migration's lock, so it must not block. */
-    interface Life {
+    interface Listener {
 
-        /** The record exists: this attempt is durable from now on. */
+        /** Reports that the record exists, so the attempt is durable. */
         void onRegistered();
 
-        /** From now on it waits for demand, time or the clean-up only, or no longer does. */
+        /** Reports that the migration begins or ceases to wait only for demand, for time or for a blocked clean-up. */
         void onRest(boolean rests);
 
-        /** It has ended here, or was halted. */
+        /** Reports that the migration has ended in this executor, or was halted. */
         void onEnded(RunningMigration self, Migration last, Optional<Signal> by);
     }
 
     /** @param heldBy the limit that its request waited for */
-    RunningMigration(RunnerContext context, Life life, Optional<Limit> heldBy) {
+    RunningMigration(RunnerContext context, Listener listener, Optional<Limit> heldBy) {
         this.context = context;
-        this.life = life;
+        this.listener = listener;
         this.heldBy = heldBy;
     }
 
-    /** @param first what the protocol begins with */
+    /** @param first the protocol's first step */
     synchronized void begin(Step first) {
         planned = first.transition().orElse(null);
         enter(first);
@@ -76,7 +76,7 @@ final class RunningMigration {
         enter(first);
     }
 
-    /** A failure here ends this migration only. */
+    /** Performs the first step. A failure ends only this migration. */
     private void enter(Step first) {
         try {
             follow(first.next(), first, Optional.empty());
@@ -85,22 +85,22 @@ final class RunningMigration {
         }
     }
 
-    /** What is known of it now; empty before it has begun. */
+    /** Returns the present state, or empty before the migration has begun. */
     synchronized Optional<Migration> migration() {
         return Optional.ofNullable(migration);
     }
 
-    /** Whether it waits for nothing but time after the move, or cleans up behind it. */
+    /** Returns whether the item has moved, and only the cooldown and the clean-up are left. */
     synchronized boolean isCooling() {
         return isBetween(MigrationState.COOLDOWN, MigrationState.DONE);
     }
 
-    /** Whether it waits for demand or time only. */
+    /** Returns whether the migration only waits for demand or for time. */
     synchronized boolean isAtRest() {
         return atRest;
     }
 
-    /** What blocks its clean-up. */
+    /** Returns what blocks the clean-up. */
     synchronized Optional<String> obstacle() {
         return ended ? Optional.empty() : retries.obstacle();
     }
@@ -109,7 +109,7 @@ final class RunningMigration {
         return ended;
     }
 
-    /** Whether its item refuses writes because of it, or the commit is not followed up yet. */
+    /** Returns whether the item is frozen, or the stores have not yet followed the commit. */
     synchronized boolean isCuttingOver() {
         return frozen || isBetween(MigrationState.COMMITTED, MigrationState.RELEASING);
     }
@@ -120,7 +120,7 @@ final class RunningMigration {
                 && migration.state().compareTo(last) <= 0;
     }
 
-    /** Stops acting on it without a trace: another executor may continue it. */
+    /** Stops acting on the migration without changing its record, so that another executor can continue it. */
     synchronized void halt() {
         if (!ended && migration != null) {
             end(migration, Optional.empty());
@@ -157,7 +157,7 @@ final class RunningMigration {
         Migration next = step.next();
         migration = next;
         if (before.phase() == Phase.CREATING && next.phase() == Phase.READING) {
-            life.onRegistered();
+            listener.onRegistered();
         }
         step.transition().ifPresent(transition -> report(next, transition));
         countFrozen(next);
@@ -214,7 +214,7 @@ final class RunningMigration {
         }
     }
 
-    /** Asks again after the same time where an abort cannot be decided yet, as while a takeover waits for etcd. */
+    /** Aborts a freeze that lasts too long. It tries again later if no abort can be decided yet, as while a takeover waits for etcd. */
     private synchronized void endFreeze() {
         freezeDeadline = null;
         accept(new Signal.Abort("frozen for " + context.settings().limits().maxFreeze() + ", executor.freezeDeadline"));
@@ -225,7 +225,7 @@ final class RunningMigration {
         boolean rests = at.state() == MigrationState.SHADOWING || isCooling() || retries.isDeletionBlocked();
         if (rests != atRest) {
             atRest = rests;
-            life.onRest(rests);
+            listener.onRest(rests);
         }
     }
 
@@ -270,7 +270,7 @@ final class RunningMigration {
         ended = true;
         wake = cancelled(wake);
         countThawed();
-        life.onEnded(this, last, by);
+        listener.onEnded(this, last, by);
     }
 
     private void dispatch(Effect effect, Migration at) {
@@ -294,7 +294,7 @@ final class RunningMigration {
         }
     }
 
-    /** Migrations that failed together do not try again together. */
+    /** Varies a delay, so that migrations that failed together do not try again together. */
     private static Duration jittered(Duration backoff) {
         return backoff.multipliedBy(80 + ThreadLocalRandom.current().nextInt(41))
                 .dividedBy(100);

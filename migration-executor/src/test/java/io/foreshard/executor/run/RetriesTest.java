@@ -52,7 +52,7 @@ class RetriesTest {
         assertEquals(List.of("the old copy in eu-1 cannot be deleted: still referenced"), reports);
         assertTrue(retries.isDeletionBlocked());
 
-        at = step(at, new Signal.Obeyed(at.ticket(), new CommandOutcome(true, OwnerRecord.NONE, 0)));
+        at = step(at, new Signal.Executed(at.ticket(), new CommandOutcome(true, OwnerRecord.NONE, 0)));
         assertEquals(Optional.empty(), retries.obstacle());
         assertEquals(Duration.ZERO, retries.backoff(at));
     }
@@ -88,7 +88,7 @@ class RetriesTest {
     void aRefusalByTheOwnerRecordBacksOffToo() {
         Migration at = deleting();
         for (int i = 0; i < 5; i++) {
-            at = step(at, new Signal.Disobeyed(at.ticket(), new CommandOutcome(false, OwnerRecord.NONE, 0)));
+            at = step(at, new Signal.Rejected(at.ticket(), new CommandOutcome(false, OwnerRecord.NONE, 0)));
             at = step(at, new Signal.Seen(at.ticket(), Optional.of(new StoredRecord(at.record(), 7, 10))));
             at = step(at, new Signal.Woken());
         }

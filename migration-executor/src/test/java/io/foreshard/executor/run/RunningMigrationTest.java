@@ -141,7 +141,7 @@ class RunningMigrationTest {
                 Optional.empty());
     }
 
-    private static final class Unobserved implements MigrationObserver, RunningMigration.Life {
+    private static final class Unobserved implements MigrationObserver, RunningMigration.Listener {
 
         @Override
         public void onTransition(Migration migration, Transition transition, Cost cost) {}

@@ -52,7 +52,7 @@ public final class ConsumerLoop implements Runnable {
     /** What is done with a consumer. */
     @FunctionalInterface
     public interface Work {
-        /** Runs until {@link ConsumerLoop#isOver}; calls {@link ConsumerLoop#goesOn} whenever it has reached Kafka. */
+        /** Runs until {@link ConsumerLoop#isOver}; calls {@link ConsumerLoop#markConnected} whenever it has reached Kafka. */
         void run(ConsumerLoop loop, KafkaConsumer<byte[], byte[]> consumer);
 
         /** The consumer is closed: nothing of it holds any more. */
@@ -73,9 +73,16 @@ public final class ConsumerLoop implements Runnable {
         return stopped || Thread.currentThread().isInterrupted();
     }
 
-    /** Kafka was reached: the next failure is logged again. @return whether one was logged before */
-    public boolean goesOn() {
+    /** Records that Kafka was reached, so that the next failure is logged again. Returns whether this ends a failure that was logged. */
+    public boolean markConnected() {
         return outages.recovered();
+    }
+
+    /** @deprecated Use {@link #markConnected}. */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
+    public boolean goesOn() {
+        return markConnected();
     }
 
     @Override

@@ -98,7 +98,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
             TopicChecks.reportUnlessCompacted(subject.client(), subject.topic(), ASK_TIMEOUT);
         }
         handler.begin();
-        if (own.goesOn()) {
+        if (own.markConnected()) {
             LOG.info("topic '{}' is followed again", subject.topic());
         }
         boolean caughtUp = false;

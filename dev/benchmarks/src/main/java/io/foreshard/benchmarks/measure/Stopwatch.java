@@ -20,7 +20,7 @@ public final class Stopwatch {
         return (System.nanoTime() - wallNanos) / 1e9;
     }
 
-    /** Without the compiler's: each job that starts brings it work, and what is measured here runs for months. */
+    /** The CPU time excludes JIT compilation, which matters for a job that has just started but not for one that runs for months. */
     private static long cpuNanos() {
         return SYSTEM.getProcessCpuTime()
                 - (long) (1e9

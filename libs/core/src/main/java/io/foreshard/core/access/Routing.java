@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where an operation goes after a store did not do it. Immutable and pure: the caller counts attempts and time.
+ * Decides where an operation goes after a store has refused it or failed. It is immutable, so the caller counts attempts and time.
  *
  * @param freezeWait how long an operation waits in all for an item whose home is changing
- * @param deadline after which no further attempt is made, whatever the cause
- * @param firstPause before the second look at the map and before a failed call is repeated; it doubles from then on
- * @param maxPause between two attempts
+ * @param deadline the time after which no further attempt is made, whatever the cause
+ * @param firstPause the pause before the second look at the map, and before a failed call is repeated; it doubles from then on
+ * @param maxPause the longest pause between two attempts
  */
 public record Routing(Duration freezeWait, Duration deadline, Duration firstPause, Duration maxPause) {
 
     private static final int MAX_DOUBLINGS = 20;
 
-    /** What most moves take from the freeze to the commit between stores that are near. */
+    /** Between nearby stores, most moves take this long from the freeze to the commit. */
     private static final long MIN_LOOK_MILLIS = 10;
 
     /** A store that names the next home is followed immediately this often; a longer chain is treated as confusion. */
@@ -76,18 +76,18 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
     }
 
     /**
-     * Whether a home is worth asking after a look at the map. The one that refused is left alone for three times as long as its answer took, which is what
-     * a move takes until its commit, and at most for a quarter of {@code freezeWait}: looks at the map learn of the commit sooner than another round trip in
-     * vain. After that it is asked again: an abort leaves the map as it was.
+     * Returns whether a home is worth asking after a look at the map. The home that refused is left alone for three times as long as its answer took, which is
+     * about what a move takes until its commit, and for a quarter of {@code freezeWait} at most. The map reports a commit sooner than another refused round
+     * trip would. Afterwards that home is asked again, because an abort leaves the map unchanged.
      *
      * @param refused the home that refused last
-     * @param named what the map names now
+     * @param named the home that the map names now
      */
     public boolean isWorthAsking(Home refused, Home named, long answerTookNanos, long sinceRefusalNanos) {
         return !named.equals(refused) || sinceRefusalNanos >= Math.min(3 * answerTookNanos, freezeWait.toNanos() / 4);
     }
 
-    /** After a failure; reads may be repeated as freely as writes, which carry their operation id. */
+    /** Returns the step after a failure. A write may be repeated as freely as a read, because it carries its operation id. */
     public Step afterFailure(StoreException.Code code, int attempt, long elapsedMillis) {
         boolean worthIt = code.isRetryable() && (code != StoreException.Code.UNREACHABLE || attempt == 1);
         long pause = pauseMillis(attempt);
@@ -98,8 +98,8 @@ public record Routing(Duration freezeWait, Duration deadline, Duration firstPaus
     }
 
     /**
-     * Time between two reads of the map while an item's home is changing. Few are needed: the watch of the map usually reports the commit earlier, and reading
-     * the map before it only takes time from the executor.
+     * Returns the time between two reads of the map while an item's home is changing. Few reads are needed, because the watch usually reports the commit
+     * first, and they take etcd's time from the executor.
      */
     public long whileMovingMillis(long elapsedMillis) {
         return bounded(Math.max(MIN_LOOK_MILLIS, 2 * elapsedMillis));

@@ -52,12 +52,12 @@ public sealed interface Effect {
     record Inspect(ItemId item, PartitionId source, Optional<PartitionId> target, long operationsAfter)
             implements Effect {}
 
-    /** A fenced command to a store. Answers OBEYED or DISOBEYED. */
+    /** A fenced command to a store. Answers EXECUTED or REJECTED. */
     record Send(ItemId item, PartitionId partition, StoreCommand command) implements Effect {}
 
     /**
-     * Two commands to two stores that may happen in any order, sent at the same time: one round trip for both. Answers DISOBEYED with the
-     * refusal if either was refused, else OBEYED with what the first one answered, and FAILED if either gave no answer.
+     * Two commands to two stores that may happen in any order, sent at the same time: one round trip for both. Answers REJECTED with the
+     * refusal if either was refused, else EXECUTED with what the first one answered, and FAILED if either gave no answer.
      */
     record SendBoth(Send first, Send second) implements Effect {}
 }

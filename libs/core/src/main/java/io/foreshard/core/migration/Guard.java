@@ -96,7 +96,7 @@ enum Guard {
         }
 
         CommandOutcome outcome() {
-            return ((Signal.Obeyed) signal).outcome();
+            return ((Signal.Executed) signal).outcome();
         }
 
         boolean isVerified() {

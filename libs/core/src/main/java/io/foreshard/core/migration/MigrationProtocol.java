@@ -28,9 +28,9 @@ public final class MigrationProtocol {
     }
 
     /**
-     * A new attempt: its first effect creates the record.
+     * Begins a new attempt, whose first effect creates the record.
      *
-     * @param record with claim 1, to be in state REGISTERED
+     * @param record has claim 1 and the state REGISTERED
      */
     public Step begin(MigrationRecord record, Instant now) {
         Migration migration = start(Phase.CREATING, MigrationState.PLANNED, record, 0, 0, now);
@@ -46,7 +46,7 @@ public final class MigrationProtocol {
         return new Step(migration, PhaseEffects.of(migration), Optional.of(first), wakeAt(migration), Optional.empty());
     }
 
-    /** An attempt whose executor is gone, or is believed to be: its first effect raises the claim. */
+    /** Continues an attempt whose executor is gone, or is believed to be. The first effect raises the claim. */
     public Step takeOver(StoredRecord stored, String executor, Instant now) {
         MigrationRecord claimed = stored.record().claimedBy(executor);
         Migration migration =
@@ -55,9 +55,9 @@ public final class MigrationProtocol {
     }
 
     /**
-     * What a signal leads to.
+     * Returns the next state and effect after a signal.
      *
-     * @throws IllegalSignalException if the table has no row for it
+     * @throws IllegalSignalException if the table has no row for the signal
      */
     public Step step(Migration migration, Signal signal, Instant now) {
         if (signal instanceof Signal.Answer answer && answer.ticket() != migration.ticket()) {
@@ -89,9 +89,9 @@ public final class MigrationProtocol {
                         .map(at::holding)
                         .orElse(at);
             case READ -> absorb(at, (Signal.Read) signal);
-            case OBEYED -> absorb(at, (Signal.Obeyed) signal);
+            case EXECUTED -> absorb(at, (Signal.Executed) signal);
             case PROMOTED -> at.with(at.copy().certain());
-            case REMOVED, DECLINED, DISOBEYED, FAILED, WOKEN, ABORT, EVICT -> at;
+            case REMOVED, DECLINED, REJECTED, FAILED, WOKEN, ABORT, EVICT -> at;
         };
     }
 
@@ -118,13 +118,13 @@ public final class MigrationProtocol {
         return at.with(known.of(source, read.asOfMillis(), reads));
     }
 
-    private static Migration absorb(Migration at, Signal.Obeyed obeyed) {
+    private static Migration absorb(Migration at, Signal.Executed executed) {
         return switch (at.phase()) {
             case COPYING, RECOPYING, REFRESHING, PREPARING, DELIVERING ->
-                at.with(at.copy().sent(obeyed.outcome().version()));
+                at.with(at.copy().sent(executed.outcome().version()));
             case FREEZING, FETCHING ->
-                at.with(at.record().frozenAt(obeyed.outcome().version()))
-                        .with(at.copy().of(obeyed.outcome().finalCopy()));
+                at.with(at.record().frozenAt(executed.outcome().version()))
+                        .with(at.copy().of(executed.outcome().finalCopy()));
             default -> at;
         };
     }
@@ -153,7 +153,7 @@ public final class MigrationProtocol {
         return (words.isEmpty() ? "" : words + "; ") + "the last try failed: " + failure;
     }
 
-    /** What begins or ends on entering a phase. */
+    /** Updates the migration with whatever begins or ends when it enters a phase. */
     private Migration arrive(Migration from, Migration at, Instant now) {
         boolean claimed = from.phase() == Phase.CLAIMING;
         boolean restarted = claimed || at.phase() == Phase.INTENDING || at.phase() == Phase.FREEZING;
@@ -211,8 +211,8 @@ public final class MigrationProtocol {
             case DECLINED -> ((Signal.Declined) signal).why();
             case FAILED -> ((Signal.Failed) signal).why();
             case ABORT -> ((Signal.Abort) signal).why();
-            case DISOBEYED -> {
-                CommandOutcome refused = ((Signal.Disobeyed) signal).outcome();
+            case REJECTED -> {
+                CommandOutcome refused = ((Signal.Rejected) signal).outcome();
                 yield refused.why().orElseGet(() -> "the store holds " + refused.record());
             }
             case SEEN ->
@@ -224,7 +224,7 @@ public final class MigrationProtocol {
                                 + seen.claim() + " of "
                                 + seen.executor())
                         .orElse("there is no record");
-            case PERSISTED, REMOVED, READ, OBEYED, WOKEN, PROMOTED, EVICT -> "";
+            case PERSISTED, REMOVED, READ, EXECUTED, WOKEN, PROMOTED, EVICT -> "";
         };
     }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The transition table of the migration protocol: of the rows of a phase and a signal the first whose guard holds is taken;
- * a pair without one is refused. Immutable.
+ * The transition table of the migration protocol. Of the rows for a phase and a signal, the first whose guard holds is taken. A signal without such a row is
+ * an error. Immutable.
  */
 public final class MigrationTable {
 
@@ -54,7 +54,7 @@ public final class MigrationTable {
         completion();
         abort();
         takeover();
-        timeAndWishes();
+        timersAndRequests();
     }
 
     private void copying() {
@@ -76,14 +76,14 @@ public final class MigrationTable {
         enter(COMPARING, READ, PAUSE_TOO_LONG, DECIDING_ABORT, Cause.PAUSE_TOO_LONG);
         enter(COMPARING, READ, ALWAYS, DECIDING_ABORT, Cause.VERIFICATION_FAILED);
 
-        enter(COPYING, OBEYED, FREEZE_SETTLES, INTENDING, Cause.VERIFIED);
-        enter(COPYING, OBEYED, ALWAYS, COMPARING, Cause.PROCEEDED);
-        enter(RECOPYING, OBEYED, ALWAYS, COMPARING, Cause.PROCEEDED);
+        enter(COPYING, EXECUTED, FREEZE_SETTLES, INTENDING, Cause.VERIFIED);
+        enter(COPYING, EXECUTED, ALWAYS, COMPARING, Cause.PROCEEDED);
+        enter(RECOPYING, EXECUTED, ALWAYS, COMPARING, Cause.PROCEEDED);
         for (Phase phase : List.of(READING, COPYING, COMPARING, RECOPYING)) {
             giveUpAfterFailures(phase);
         }
         for (Phase phase : List.of(COPYING, RECOPYING)) {
-            enter(phase, DISOBEYED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
+            enter(phase, REJECTED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
         }
     }
 
@@ -93,21 +93,21 @@ public final class MigrationTable {
         enter(OBSERVING, READ, DEMAND_SHOWN_TOO_FAR_BEHIND, RECOPYING, Cause.DEMAND_SHOWN);
         enter(OBSERVING, READ, DEMAND_SHOWN, INTENDING, Cause.DEMAND_SHOWN);
         enter(OBSERVING, READ, ALWAYS, REFRESHING, Cause.PROCEEDED);
-        enter(REFRESHING, OBEYED, ALWAYS, WAITING, Cause.PROCEEDED);
-        enter(REFRESHING, DISOBEYED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
+        enter(REFRESHING, EXECUTED, ALWAYS, WAITING, Cause.PROCEEDED);
+        enter(REFRESHING, REJECTED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
         giveUpAfterFailures(OBSERVING);
         giveUpAfterFailures(REFRESHING);
     }
 
     private void cutover() {
         compareAndSwap(INTENDING, FREEZING, Cause.PROCEEDED);
-        enter(FREEZING, OBEYED, TARGET_FOLLOWS, CUTTING_OVER, Cause.PROCEEDED);
-        enter(FREEZING, OBEYED, BRINGS_FINAL, PREPARING, Cause.PROCEEDED);
-        enter(FREEZING, OBEYED, ALWAYS, DECIDING_ABORT, Cause.VERIFICATION_FAILED);
-        enter(PREPARING, OBEYED, HOLDS_FINAL, COMMITTING, Cause.PROCEEDED);
-        enter(PREPARING, OBEYED, ALWAYS, DECIDING_ABORT, Cause.VERIFICATION_FAILED);
+        enter(FREEZING, EXECUTED, TARGET_FOLLOWS, CUTTING_OVER, Cause.PROCEEDED);
+        enter(FREEZING, EXECUTED, BRINGS_FINAL, PREPARING, Cause.PROCEEDED);
+        enter(FREEZING, EXECUTED, ALWAYS, DECIDING_ABORT, Cause.VERIFICATION_FAILED);
+        enter(PREPARING, EXECUTED, HOLDS_FINAL, COMMITTING, Cause.PROCEEDED);
+        enter(PREPARING, EXECUTED, ALWAYS, DECIDING_ABORT, Cause.VERIFICATION_FAILED);
         for (Phase phase : List.of(FREEZING, PREPARING)) {
-            enter(phase, DISOBEYED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
+            enter(phase, REJECTED, ALWAYS, DECIDING_ABORT, Cause.STORE_REFUSED);
             giveUpAfterFailures(phase);
         }
         enter(COMMITTING, DECLINED, ALWAYS, DECIDING_ABORT, Cause.MAP_CHANGED);
@@ -118,7 +118,7 @@ public final class MigrationTable {
     }
 
     private void completion() {
-        enter(FETCHING, OBEYED, BRINGS_FINAL, DELIVERING, Cause.PROCEEDED);
+        enter(FETCHING, EXECUTED, BRINGS_FINAL, DELIVERING, Cause.PROCEEDED);
         insist(FETCHING, CHECKING);
         insist(DELIVERING, ACTIVATING);
         insist(ACTIVATING, RETIRING);
@@ -155,7 +155,7 @@ public final class MigrationTable {
         repeat(CHECKING, FAILED, ALWAYS);
     }
 
-    private void timeAndWishes() {
+    private void timersAndRequests() {
         for (Phase phase : Phase.values()) {
             if (phase.isEnd()) {
                 continue;
@@ -179,7 +179,7 @@ public final class MigrationTable {
         }
     }
 
-    /** A compare-and-swap: what it meant to write may have been written although it looks lost. */
+    /** Adds the rows of a compare-and-swap, which may have succeeded although its answer was lost. */
     private void compareAndSwap(Phase phase, Phase next, Cause cause) {
         enter(phase, PERSISTED, ALWAYS, next, cause);
         enter(phase, SEEN, WRITTEN, next, cause);
@@ -188,7 +188,7 @@ public final class MigrationTable {
         repeat(phase, FAILED, ALWAYS);
     }
 
-    /** The removal of the record: if it is gone after an earlier try, that try did it. */
+    /** Adds the rows for removing the record. If the record is gone after an earlier try, that try has removed it. */
     private void remove(Phase phase, Phase end) {
         enter(phase, REMOVED, ALWAYS, end, Cause.PROCEEDED);
         repeat(phase, SEEN, OWN);
@@ -197,10 +197,10 @@ public final class MigrationTable {
         repeat(phase, FAILED, ALWAYS);
     }
 
-    /** A command after the decision: there is no way but through, unless the claim is another's by now. */
+    /** Adds the rows of a command that follows the decision. It is repeated until it succeeds, unless another executor has taken over. */
     private void insist(Phase phase, Phase next) {
-        enter(phase, OBEYED, ALWAYS, next, Cause.PROCEEDED);
-        enter(phase, DISOBEYED, ALWAYS, CHECKING, Cause.STORE_REFUSED);
+        enter(phase, EXECUTED, ALWAYS, next, Cause.PROCEEDED);
+        enter(phase, REJECTED, ALWAYS, CHECKING, Cause.STORE_REFUSED);
         repeat(phase, FAILED, ALWAYS);
     }
 
@@ -227,7 +227,7 @@ public final class MigrationTable {
                 .add(row);
     }
 
-    /** Every row, in the order of the phases. */
+    /** Returns every row, in the order of the phases. */
     public static List<Row> all() {
         return INSTANCE.rows.values().stream()
                 .flatMap(kinds -> kinds.values().stream())
@@ -235,7 +235,7 @@ public final class MigrationTable {
                 .toList();
     }
 
-    /** The row that applies, or empty if the table has none: the signal must not come in this phase. */
+    /** Returns the row that applies, or empty if the signal must not come in this phase. */
     static Optional<Row> find(Guard.Context at) {
         Map<Signal.Kind, List<Row>> ofPhase =
                 INSTANCE.rows.getOrDefault(at.migration().phase(), Map.of());
@@ -245,7 +245,7 @@ public final class MigrationTable {
                 .findFirst();
     }
 
-    /** The changes of phase as a Mermaid state diagram; waiting and repeating are left out. */
+    /** Draws the changes of phase as a Mermaid state diagram, without waits and repetitions. */
     public static String draw() {
         Map<String, List<String>> edges = new LinkedHashMap<>();
         all().stream()

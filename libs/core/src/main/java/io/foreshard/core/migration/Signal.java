@@ -16,8 +16,8 @@ public sealed interface Signal {
         SEEN,
         DECLINED,
         READ,
-        OBEYED,
-        DISOBEYED,
+        EXECUTED,
+        REJECTED,
         FAILED,
         WOKEN,
         PROMOTED,
@@ -85,19 +85,19 @@ public sealed interface Signal {
         }
     }
 
-    /** The store did it, now or earlier. */
-    record Obeyed(long ticket, CommandOutcome outcome) implements Answer {
+    /** The store has executed the command, now or earlier. */
+    record Executed(long ticket, CommandOutcome outcome) implements Answer {
         @Override
         public Kind kind() {
-            return Kind.OBEYED;
+            return Kind.EXECUTED;
         }
     }
 
     /** The store refused, and nothing changed. */
-    record Disobeyed(long ticket, CommandOutcome outcome) implements Answer {
+    record Rejected(long ticket, CommandOutcome outcome) implements Answer {
         @Override
         public Kind kind() {
-            return Kind.DISOBEYED;
+            return Kind.REJECTED;
         }
     }
 

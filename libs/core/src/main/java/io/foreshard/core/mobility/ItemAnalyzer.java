@@ -25,12 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Turns accesses of items into facts, anomalies and assessments. Holds no state of its own: one analyzer serves all
- * items, each with its {@link ItemState}. Immutable and thread-safe as long as no state is shared.
+ * Turns the accesses of items into runs, anomalies and scores. One analyzer serves all items, each of which has its own {@link ItemState}. It is immutable,
+ * and thread-safe as long as no state is shared.
  *
- * <p>For each access: {@link #closeWindows} up to the window of the watermark first, then {@link #onAccess}; an
- * {@link #assess assessment} when the facts require it and when windows end. Windows may be closed as late as the next
- * access: any number of empty ones is cheap. An access of a window that is closed corrects it.
+ * <p>For each access, call {@link #closeWindows} up to the window of the watermark, and then {@link #onAccess}. Call {@link #assess} when the returned facts
+ * require it, and when windows end. Windows may be closed as late as the next access, because any number of empty ones is cheap. An access in a closed window
+ * corrects that window.
  */
 public final class ItemAnalyzer {
 
@@ -40,17 +40,17 @@ public final class ItemAnalyzer {
     private final ItemAlarms alarms;
     private final Outliers outliers;
 
-    /** By the wall clock of each region's time zone; UTC where none is known, or where days have no slots. */
+    /** Each region is forecast by the wall clock of its time zone. UTC serves where none is known, or where a day has no whole number of windows. */
     private final Map<Region, DemandForecaster> forecasters = new HashMap<>();
 
     private final DemandForecaster utcForecaster;
 
-    /** All regions keep UTC. */
+    /** Creates an analyzer for regions that all keep UTC. */
     public ItemAnalyzer(AnalyzerOptions options) {
         this(options, Map.of());
     }
 
-    /** @param zones of regions that do not keep UTC */
+    /** @param zones the time zones of the regions that do not keep UTC */
     public ItemAnalyzer(AnalyzerOptions options, Map<Region, ZoneId> zones) {
         this.options = options;
         ForecastOptions forecast = options.forecast();

@@ -24,7 +24,7 @@ public record FetchValue(double wasted, double bytesPerMilli) {
         }
     }
 
-    /** What small items far away are fetched for from a probability of 0.48 on, and 1 MB from 100 ms away never. */
+    /** With the defaults, a small item is prefetched when a read is at least 48 % likely, and 1 MB from 100 ms away never is. */
     public static FetchValue defaults() {
         return new FetchValue(0.9, 10_000);
     }

@@ -5,14 +5,14 @@ import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import java.util.Optional;
 
-/** What a store may do with an item, by the item's role there. Pure. */
+/** Decides what a store may do with an item, by the item's role there. All methods are pure functions. */
 public final class OwnerRules {
 
     private OwnerRules() {}
 
     /**
-     * The record that counts at this store: its own if it has a role, else what follows from the customer's record, else
-     * from the rule. Fence and closing stay those of its own.
+     * Returns the record that counts at this store. That is the item's own if it has a role, and otherwise follows from the customer's record or from the
+     * rule. The fence and whether the attempt is closed always come from the item's own record.
      */
     public static OwnerRecord effective(
             PartitionId self, String customerId, OwnerRecord own, Optional<Home> customer, DefaultRule rule) {
@@ -30,7 +30,7 @@ public final class OwnerRules {
                 isHere ? Optional.empty() : Optional.of(home.partition()));
     }
 
-    /** Why this store neither takes a write nor answers a strict read that carries this epoch, or empty if it does. */
+    /** Returns why this store refuses a write or a strict read that carries this epoch, or empty if it accepts them. */
     public static Optional<Refusal> refusal(PartitionId self, OwnerRecord effective, long epoch) {
         return switch (effective.role()) {
             case OWNER -> refusalOfOwner(self, effective.epoch(), epoch);
@@ -44,22 +44,22 @@ public final class OwnerRules {
         };
     }
 
-    /** The store's own record once it has taken a write: the epoch that the write carried has proved the commit. */
+    /** Returns the store's own record after it has accepted a write, whose epoch has proved the commit. */
     public static OwnerRecord afterWrite(OwnerRecord own) {
         return own.role() == Role.PREPARED
                 ? new OwnerRecord(Role.OWNER, own.epoch(), own.fence(), own.closed(), false, Optional.empty())
                 : own;
     }
 
-    /** Whether this store may take this home over for a customer without any copy here. */
+    /** Returns whether this store may record this home for a customer of which it holds nothing. */
     public static boolean mayAssign(Home assigned, Optional<Home> known, DefaultRule rule) {
         return assigned.epoch() > known.map(Home::epoch).orElse(rule.epoch());
     }
 
     /**
-     * Whether this store may set this home for a customer that may have items. A store only gives away what is its own: a map that was restored from a backup
-     * may name a former home, whose consent would leave the true one open. The next home does not compare with the rule, whose epoch may have grown since the
-     * present home gave the customer away.
+     * Returns whether this store may record this home for a customer that may have items. A store gives away only what is its own: a map that was restored
+     * from a backup may name a former home, whose consent would leave the true one open. The next home does not compare with the rule, whose epoch may have
+     * grown since the present home gave the customer away.
      */
     public static boolean mayHandOver(
             PartitionId self, String customerId, Home next, Optional<Home> known, DefaultRule rule) {
@@ -70,14 +70,16 @@ public final class OwnerRules {
         return present.partition().equals(self) && next.epoch() > present.epoch();
     }
 
-    /** The record of an item that stays in this store when its customer is handed over: it no longer depends on the customer's, not even after a thaw. */
+    /**
+     * Returns the record of an item that stays in this store when its customer is handed over. It no longer depends on the customer's, not even after a thaw.
+     */
     public static OwnerRecord kept(OwnerRecord own, long heldVersion, long epoch) {
         boolean inherits = own.role() == Role.INHERIT ? heldVersion > 0 : own.role() == Role.FROZEN && own.inherited();
         Role role = own.role() == Role.INHERIT ? Role.OWNER : own.role();
         return inherits ? new OwnerRecord(role, epoch, own.fence(), own.closed(), false, Optional.empty()) : own;
     }
 
-    /** The record of an item that exists in another store. Without a role of its own this store would create it again, once it is the customer's home. */
+    /** Returns the record of an item that exists in another store. Without it, this store would create the item again once it is the customer's home. */
     public static OwnerRecord disowned(OwnerRecord own, long heldVersion) {
         return own.role() == Role.INHERIT && heldVersion == 0
                 ? new OwnerRecord(Role.RELEASED, own.epoch(), own.fence(), own.closed(), false, Optional.empty())
@@ -91,7 +93,7 @@ public final class OwnerRules {
         return Optional.of(carried < own ? new Refusal.Stale(new Home(self, own)) : new Refusal.NotReady());
     }
 
-    /** A role that must not name its epoch: it may not be committed. */
+    /** Returns the refusal of a role that must not reveal its epoch, because that may not be committed. */
     private static Optional<Refusal> refusalOfSilent(long own, long carried, Optional<Refusal> ifEqual) {
         if (carried == own) {
             return ifEqual;

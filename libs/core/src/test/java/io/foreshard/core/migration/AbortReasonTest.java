@@ -44,7 +44,7 @@ class AbortReasonTest {
         for (Phase phase : new Phase[] {Phase.THAWING, Phase.DROPPING}) {
             assertEquals(phase, at.phase());
             at = step(at, new Signal.Failed(at.ticket(), "the store is down"));
-            at = step(at, new Signal.Obeyed(at.ticket(), MigrationSamples.outcome(true, 0)));
+            at = step(at, new Signal.Executed(at.ticket(), MigrationSamples.outcome(true, 0)));
         }
         Transition end = protocol.step(at, new Signal.Removed(at.ticket()), START)
                 .transition()

@@ -112,7 +112,7 @@ class BusyItemTest {
     }
 
     private void obeyed(long version) {
-        step(new Signal.Obeyed(at.ticket(), outcome(true, version)));
+        step(new Signal.Executed(at.ticket(), outcome(true, version)));
     }
 
     private void compare(ItemSnapshot source, ItemSnapshot target, Duration reading) {

@@ -129,7 +129,7 @@ class MigrationTableTest {
                 .distinct()
                 .toList());
         List<Kind> good = listed.stream()
-                .filter(Set.of(Kind.PERSISTED, Kind.REMOVED, Kind.READ, Kind.OBEYED)::contains)
+                .filter(Set.of(Kind.PERSISTED, Kind.REMOVED, Kind.READ, Kind.EXECUTED)::contains)
                 .toList();
         if (listed.contains(Kind.FAILED) && (at.attempt() > 0 ? random.nextInt(3) > 0 : random.nextInt(20) == 0)) {
             return signal(Kind.FAILED, at);
@@ -146,8 +146,8 @@ class MigrationTableTest {
             case SEEN -> new Signal.Seen(ticket, seen(at));
             case DECLINED -> new Signal.Declined(ticket, "the map moved on");
             case READ -> read(at);
-            case OBEYED -> new Signal.Obeyed(ticket, obeyed(at));
-            case DISOBEYED -> new Signal.Disobeyed(ticket, MigrationSamples.outcome(false, 0));
+            case EXECUTED -> new Signal.Executed(ticket, obeyed(at));
+            case REJECTED -> new Signal.Rejected(ticket, MigrationSamples.outcome(false, 0));
             case FAILED -> new Signal.Failed(ticket, "no answer");
             case WOKEN -> new Signal.Woken();
             case PROMOTED -> new Signal.Promoted();

@@ -41,7 +41,7 @@ class SmallCopyTest {
                 Optional.empty(),
                 START.toEpochMilli());
         Migration copying = protocol.step(reading, read, START).next();
-        Signal obeyed = new Signal.Obeyed(copying.ticket(), MigrationSamples.outcome(true, version));
+        Signal obeyed = new Signal.Executed(copying.ticket(), MigrationSamples.outcome(true, version));
         return protocol.step(copying, obeyed, START).next();
     }
 }

@@ -50,7 +50,7 @@ class VanishedCopyTest {
                 .next();
         Migration copying = answer(reading, Role.OWNER, true, 0).next();
         Migration comparing = protocol.step(
-                        copying, new Signal.Obeyed(copying.ticket(), MigrationSamples.outcome(true, 3)), START)
+                        copying, new Signal.Executed(copying.ticket(), MigrationSamples.outcome(true, 3)), START)
                 .next();
         assertEquals(Phase.COMPARING, comparing.phase());
         assertEquals(SOURCE, comparing.source());

@@ -29,10 +29,10 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_SECONDS = 10;
 
-    /** With so many calls under way or waiting, more of them are worth waiting for. */
+    /** When this many calls are under way or waiting, it pays to wait for more. */
     private static final int BUSY_CALLS = 8;
 
-    /** After the last batch has left. A near server answers sooner, and for a distant one it is a small part of the round trip. */
+    /** A batch waits this long after the previous one has left. A near server answers sooner, and for a distant one this is a small part of the round trip. */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Function<List<C>, List<R>> sender;
@@ -49,7 +49,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private int callsUnderWay;
     private long sentNanos;
 
-    /** Whether a thread waits to send the next batch. */
+    /** This is true while a thread waits to send the next batch. */
     private volatile boolean lingers;
 
     private record Batch<C, R>(List<Waiting<C, R>> calls, boolean urgent) {}
@@ -63,11 +63,11 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     }
 
     /**
-     * @param server for the names of the threads
-     * @param maxBatch calls that are sent together at most
-     * @param connections batches under way at one time
-     * @param sender sends calls and returns all answers in their order; what it throws is what all of them fail with
-     * @param overloaded what a call fails with, unsent, if it waited for 3 s or {@value #MAX_WAITING} others wait
+     * @param server names the threads
+     * @param maxBatch the maximum number of calls in a batch
+     * @param connections the maximum number of batches under way
+     * @param sender sends calls and returns all answers in their order; if it throws, all calls fail with that exception
+     * @param overloaded makes the failure of a call that is not sent, because it has waited for 3 s or {@value #MAX_WAITING} others are waiting
      */
     public BatchQueue(
             String server,
@@ -113,12 +113,12 @@ public final class BatchQueue<C, R> implements AutoCloseable {
         return answer;
     }
 
-    /** Tasks that wait for a thread: never more than there are threads, however many calls wait. */
+    /** Returns how many tasks wait for a thread. They are never more than the threads, however many calls wait. */
     int waitingTasks() {
         return threads.getQueue().size();
     }
 
-    /** Continues until nothing is left that may leave now: a call that found too many batches under way is sent here. */
+    /** Sends batches until none may leave. This also sends the calls that found too many batches under way. */
     private void sendNext() {
         for (Batch<C, R> batch = take(); !batch.calls().isEmpty(); batch = take()) {
             send(new ArrayList<>(batch.calls()));

@@ -48,8 +48,10 @@ record Handover(EtcdClient client, Reservation reservation, PartitionStore prese
     }
 
     /**
-     * @param staying those that the present home may own
-     * @param withoutEntry those that the map finds through their customer
+     * The items of the customer.
+     *
+     * @param staying the items that the present home may own
+     * @param withoutEntry the items that the map finds through their customer
      */
     private record Items(Set<ItemId> all, List<ItemId> staying, List<ItemId> withoutEntry) {}
 

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The migration records: one key per item, changed by compare-and-swap only. Thread-safe; methods that return a future do not block, the others wait for one or
- * two round trips. A failure whose outcome is unknown is marked ({@link ControlPlaneException#mayHaveHappened()}) and is never repeated here: read the record, then
- * decide.
+ * Keeps the migration records in etcd, with one key per item that changes only by compare-and-swap. Thread-safe. Methods that return a future do not block,
+ * and the others wait for one or two round trips. A failure whose outcome is unknown is marked ({@link ControlPlaneException#mayHaveHappened()}) and never
+ * repeated here: the caller reads the record and then decides.
  */
 public final class MigrationRecords {
 
@@ -33,10 +33,7 @@ public final class MigrationRecords {
     private final Keys keys;
     private final ShardMap map;
 
-    /**
-     * The map entries from which migrations began. A commit compares all of them, so it finds out itself whether they still hold, and the frozen item
-     * is spared a read.
-     */
+    /** The map entries from which migrations began are kept, which spares a frozen item one read. A commit compares them, so an outdated one does no harm. */
     private final Cache<ItemId, ShardMap.Seen> begunFrom =
             Caffeine.newBuilder().maximumSize(MAX_SEEN).build();
 
@@ -46,12 +43,12 @@ public final class MigrationRecords {
         this.map = new ShardMap(client);
     }
 
-    /** The record of an item's present migration, by a linearizable read. */
+    /** Returns the record of an item's present migration, by a linearizable read. */
     public Optional<StoredRecord> get(ItemId item) {
         return client.await(read(item));
     }
 
-    /** As {@link #get}, without blocking. */
+    /** Does the same as {@link #get} without blocking. */
     public CompletableFuture<Optional<StoredRecord>> read(ItemId item) {
         return client.get(keys.record(item), GetOption.DEFAULT).thenApply(MigrationRecords::decode);
     }
@@ -92,7 +89,7 @@ public final class MigrationRecords {
                 });
     }
 
-    /** What the item's {@link #lookups} show that is in the way. */
+    /** Returns what prevents the migration, according to the item's {@link #lookups}. */
     private Optional<Creation> obstacle(MigrationRecord record, TxnResponse found) {
         Optional<StoredRecord> existing = decode(found.getGetResponses().get(3));
         if (existing.isPresent()) {
@@ -126,10 +123,10 @@ public final class MigrationRecords {
     }
 
     /**
-     * The point of no return, in one transaction: while the record is at this revision (which fixes state FROZEN and claim)
-     * and the map still names its source, the item's entry names the new home and the record is COMMITTED.
+     * Commits a migration in one transaction, which is the point of no return. The record must still be at this revision, which fixes the state FROZEN and the
+     * claim, and the map must still name the source. The item's entry then names the new home, and the record is COMMITTED.
      *
-     * @param committed the record as it shall be, in state COMMITTED
+     * @param committed the record to write, in the state COMMITTED
      * @param newHome the record's target at the epoch of the attempt
      */
     public CompletableFuture<Commit> commit(MigrationRecord committed, long revision, Home newHome) {
@@ -210,16 +207,16 @@ public final class MigrationRecords {
     }
 
     /**
-     * Removes a record that ends, or one in COOLDOWN whose reverse is to be created: the higher epoch of that fences the
-     * clean-up that was to come. The history is in the topic of migration events.
+     * Removes a record that ends, or one in COOLDOWN that gives way to the move back. The higher epoch of that move fences the pending clean-up. The history
+     * remains in the topic of migration events.
      *
-     * @param revision mod-revision that the record must still have
+     * @param revision the mod-revision that the record must still have
      */
     public CompletableFuture<Removal> remove(ItemId item, long revision) {
         return remove(item, revision, List.of(), List.of(Ops.delete(keys.record(item))));
     }
 
-    /** As {@link #remove(ItemId, long)}, together with this process's lock on the item if it holds that. */
+    /** Removes a record as {@link #remove(ItemId, long)} does, together with this process's lock on the item if it holds that. */
     public CompletableFuture<Removal> end(ItemId item, long revision, LockClaims claims) {
         List<Op> deletions = List.of(Ops.delete(keys.record(item)), claims.giveBack(item));
         return remove(item, revision, List.of(claims.isOwn(item)), deletions)
@@ -246,19 +243,19 @@ public final class MigrationRecords {
      */
     public record Listing(List<StoredRecord> records, List<String> unreadable, long revision) {}
 
-    /** All records, read in pages. */
+    /** Returns all records, which it reads in pages. */
     public List<StoredRecord> listAll() {
         return list().records();
     }
 
-    /** The records of one customer's items. */
+    /** Returns the records of one customer's items. */
     public List<StoredRecord> ofCustomer(String customerId) {
         return client.list(keys.recordsOf(customerId)).stream()
                 .map(MigrationCodec::decode)
                 .toList();
     }
 
-    /** As {@link #listAll}, with the revision at which it was read. */
+    /** Returns all records, together with the revision at which they were read. */
     public Listing list() {
         PagedRange.Content content = client.await(PagedRange.read(client, keys.records()));
         List<StoredRecord> records = new ArrayList<>();
@@ -274,8 +271,8 @@ public final class MigrationRecords {
     }
 
     /**
-     * By how much there are more records than locks. Both are made and go together, so 0 means, but for moments, that every
-     * migration has an executor that is alive. Costs two small reads, however many there are.
+     * Returns the number of records less the number of locks. A record and its lock are created and removed together, so 0 means, except for moments, that
+     * every migration has a living executor. This takes two small reads, however many records there are.
      */
     public long unlocked() {
         GetResponse records = client.await(client.get(keys.records(), counted().build()));
@@ -304,7 +301,7 @@ public final class MigrationRecords {
         return new StoredRecord(record, epoch, answer.getHeader().getRevision());
     }
 
-    /** What came of {@link #create}. */
+    /** The outcome of {@link #create}. */
     public sealed interface Creation {
 
         record Created(StoredRecord stored) implements Creation {}
@@ -316,36 +313,36 @@ public final class MigrationRecords {
         record MapMoved(Home home) implements Creation {}
     }
 
-    /** What came of {@link #replace}. */
+    /** The outcome of {@link #replace}. */
     public sealed interface Update {
 
         record Updated(StoredRecord stored) implements Update {}
 
-        /** Somebody changed or removed it: judge what is there now. */
+        /** Another process has changed or removed the record. The caller decides by what is there now. */
         record Conflict(Optional<StoredRecord> current) implements Update {}
     }
 
-    /** What came of {@link #remove}. */
+    /** The outcome of {@link #remove}. */
     public sealed interface Removal {
 
         record Removed() implements Removal {}
 
-        /** It is another one now, or gone already. */
+        /** The record has been replaced or removed already. */
         record Conflict(Optional<StoredRecord> current) implements Removal {}
     }
 
-    /** What came of {@link #commit}. */
+    /** The outcome of {@link #commit}. */
     public sealed interface Commit {
 
         record Committed(StoredRecord stored, Home home) implements Commit {}
 
-        /** The record is not the one expected: COMMITTED is rolled forward, anything else means stop. */
+        /** The record is not the expected one. If it is COMMITTED, the caller continues, and otherwise it stops. */
         record Conflict(Optional<StoredRecord> current) implements Commit {}
 
         /** The record is as expected, but the map names another home. */
         record MapMoved(Home home) implements Commit {}
 
-        /** It may have happened: read the record, then the same compare again. */
+        /** The commit may have happened. The caller reads the record, and repeats the commit with the same compare if it has not. */
         record OutcomeUnknown(ControlPlaneException cause) implements Commit {}
     }
 }

@@ -57,8 +57,8 @@ public final class RuleHandover {
     private final BooleanSupplier continues;
 
     /**
-     * @param stores all partitions; they stay the caller's to close
-     * @param continues asked before each page
+     * @param stores all partitions; the caller closes them
+     * @param continues is asked before each page, and stops the handover if it returns false
      */
     public RuleHandover(
             EtcdClient etcd,
@@ -74,11 +74,11 @@ public final class RuleHandover {
     }
 
     /**
-     * Does all that is left of it.
+     * Takes all remaining steps of the handover.
      *
-     * @param successor gives the rule that is to follow this one; it must change the home of nothing but what this one gives to the leaving partition
-     * @throws StoreException if a store does not take a step, or something has come in between; call again
-     * @throws ControlPlaneException if etcd does not do it; call again
+     * @param successor returns the rule that is to follow the present one; it may change only the homes that are in the leaving partition
+     * @throws StoreException if a store does not take a step, or another change has come in between; call again
+     * @throws ControlPlaneException if etcd fails; call again
      */
     public void perform(UnaryOperator<DefaultRule> successor) {
         DefaultRule rule = map.rule().orElseThrow();

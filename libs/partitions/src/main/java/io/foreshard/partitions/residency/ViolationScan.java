@@ -94,12 +94,12 @@ public final class ViolationScan {
     /**
      * Looks through the stores, one after the other.
      *
-     * @param goesOn asked before each page; once false, the rest is left out
+     * @param continues asked before each page; once false, the rest is left out
      */
-    public Findings run(Collection<? extends PartitionStore> stores, BooleanSupplier goesOn) {
+    public Findings run(Collection<? extends PartitionStore> stores, BooleanSupplier continues) {
         for (PartitionStore store : stores) {
             try {
-                look(store, goesOn);
+                look(store, continues);
             } catch (StoreException e) {
                 unread.add(String.valueOf(e.getMessage()));
             }
@@ -107,10 +107,10 @@ public final class ViolationScan {
         return new Findings(counts, List.copyOf(violations), unread);
     }
 
-    private void look(PartitionStore store, BooleanSupplier goesOn) {
+    private void look(PartitionStore store, BooleanSupplier continues) {
         String cursor = ItemPage.START;
         do {
-            if (!goesOn.getAsBoolean()) {
+            if (!continues.getAsBoolean()) {
                 return;
             }
             ItemPage page = store.listAll(cursor, PAGE);

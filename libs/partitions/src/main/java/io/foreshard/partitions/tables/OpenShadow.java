@@ -21,14 +21,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a large customer at the target, in a transaction that stays open until the source is frozen, so nobody sees them before. Meanwhile writers at the source
- * log the rows that they touch, and rounds bring these over: the last one, under the freeze, is small. All rows are compared before the freeze, and
- * each round compares its own. If a connection is lost, so is the copy. One thread runs it;
- * any other may reveal or cancel it.
+ * Copies the rows of a large customer into a transaction at the target that stays open until the source is frozen, so that nobody sees them earlier.
+ * Meanwhile, writers at the source log the rows that they touch, and rounds bring these over. The last round, under the freeze, is therefore small. All rows
+ * are compared before the freeze, and each round compares its own. The copy is lost if a connection is. One thread runs it, and any other may reveal or cancel
+ * it.
  */
 final class OpenShadow implements Runnable {
 
-    /** How long a complete copy waits for the freeze. */
+    /** A complete copy waits this long for the freeze. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(100);
 
     private static final Duration ROUND_INTERVAL = Duration.ofMillis(50);
@@ -36,7 +36,7 @@ final class OpenShadow implements Runnable {
     /** After a round of this size the copy is close enough behind the source. */
     private static final int FEW_BYTES = 32 << 10;
 
-    /** Between distant regions the rounds of a busy customer never get that small. */
+    /** The rounds are limited, because between distant regions those of a busy customer never become small. */
     private static final int MAX_ROUNDS = 15;
 
     /** Changes the owner record in the transaction that has the rows, so that all becomes visible together. */
@@ -59,7 +59,7 @@ final class OpenShadow implements Runnable {
     private volatile @Nullable Preparation preparation;
     private boolean complete;
 
-    /** @param pool of the target */
+    /** @param pool connects to the target */
     OpenShadow(ItemId item, long epoch, RowsValue rows, PartitionOptions options, PostgresPool pool) {
         this.item = item;
         this.epoch = epoch;
@@ -69,7 +69,7 @@ final class OpenShadow implements Runnable {
         this.pool = pool;
     }
 
-    /** Of the attempt that it belongs to. */
+    /** Returns the epoch of the attempt that this shadow belongs to. */
     long epoch() {
         return epoch;
     }
@@ -83,7 +83,7 @@ final class OpenShadow implements Runnable {
         return revealed.isDone();
     }
 
-    /** Ends it. The answer is empty if nothing was committed because the copy is gone or not needed. */
+    /** Completes and commits the copy. The answer is empty if nothing was committed because the copy is gone or not needed. */
     CompletableFuture<Optional<CommandOutcome>> reveal(Preparation how) {
         if (!copied.isDone()) {
             cancel();
@@ -94,7 +94,7 @@ final class OpenShadow implements Runnable {
         return revealed;
     }
 
-    /** Ends it before its next bytes are sent, and leaves nothing of the copy. */
+    /** Stops the copy before its next bytes are sent, and leaves nothing of it. */
     void cancel() {
         ending.countDown();
     }
@@ -166,8 +166,9 @@ final class OpenShadow implements Runnable {
     }
 
     /**
-     * @return whether the source is frozen, which ends every wait
-     * @throws StoreException if it was cancelled
+     * Waits for a time, and returns whether the source is frozen, which ends the wait early.
+     *
+     * @throws StoreException if the copy was cancelled
      */
     private boolean await(Duration time) {
         try {

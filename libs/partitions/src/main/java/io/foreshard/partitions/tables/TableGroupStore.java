@@ -35,26 +35,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The customers of table groups in one partition. The shadow of a small customer is a rehearsal, which leaves nothing behind: the rows come along with the freeze,
- * and go into the target with PREPARE. That of a large one is an {@link OpenShadow}. Copies and deletions of large customers may take minutes, so they have threads
- * and connections of their own, and a command that is repeated meanwhile waits for the same work. Thread-safe.
+ * Migrates the customers of table groups in one partition. The shadow of a small customer is only a rehearsal that leaves nothing behind: the freeze returns
+ * its rows, and PREPARE puts them into the target. A large customer gets an {@link OpenShadow}. Copying or deleting a large customer may take minutes, so that
+ * work has its own threads and connections, and a command that is repeated meanwhile waits for the same work. Thread-safe.
  */
 public final class TableGroupStore implements RowItems {
 
-    /** Customers with more rows are copied before the freeze; fewer in the test with writers of every kind. */
+    /** Customers with more rows than this are copied before the freeze. A test lowers it. */
     static volatile int fewRows = 2_000;
 
     static final int FEW_BYTES = 2 << 20;
 
-    /** More, under a freeze, would keep the customer's writes waiting for more than a second. */
+    /** Copying more rows under a freeze would keep the customer's writes waiting for more than a second. */
     private static final int MAX_FROZEN_ROWS = 20_000;
 
     private static final int MAX_FROZEN_BYTES = 64 << 20;
 
-    /** Large customers that are copied into this partition at one time; the executor's other migrations wait for their turn. */
+    /** This many large customers are copied into the partition at a time, and further ones wait for their turn. */
     private static final int MAX_OPEN_SHADOWS = 2;
 
-    /** How long a PREPARE can still learn why a shadow has failed. */
+    /** A failed shadow is kept for a minute, so that a PREPARE can still learn why it has failed. */
     private static final Executor MINUTE_LATER = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
     private static final String TOO_MANY_TO_DELETE = "FS005";
@@ -69,7 +69,7 @@ public final class TableGroupStore implements RowItems {
     private final Map<ItemId, OpenShadow> shadows = new ConcurrentHashMap<>();
     private final Map<Call, CompletableFuture<CommandOutcome>> deletions = new ConcurrentHashMap<>();
 
-    /** @param pool stays the caller's to close */
+    /** @param pool is closed by the caller */
     public TableGroupStore(PartitionOptions options, PostgresPool pool) {
         this.options = options;
         this.pool = pool;
@@ -128,13 +128,13 @@ public final class TableGroupStore implements RowItems {
         return queue.call(() -> answer.complete(work.get()), urgent).thenCompose(ran -> answer);
     }
 
-    /** Work that may continue on another thread. */
+    /** Starts work that may continue on another thread. */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose takes the inner one
     private CompletableFuture<CommandOutcome> started(Supplier<CompletableFuture<CommandOutcome>> start) {
         return queued(false, start).thenCompose(rest -> rest);
     }
 
-    /** A freeze returns more than few rows: the customer may have grown since the rehearsal. */
+    /** Performs a command. A freeze may return more rows than a small customer has, because the customer may have grown since the rehearsal. */
     private CommandOutcome perform(Call call, Supplier<Optional<String>> rows) {
         return pool.write(connection -> records.execute(connection, call, rows, 2 * fewRows));
     }
@@ -164,7 +164,7 @@ public final class TableGroupStore implements RowItems {
                 .thenApply(copied -> outcome);
     }
 
-    /** The one that this attempt has, or a new one. */
+    /** Returns the shadow of this attempt, and creates it if there is none. */
     private OpenShadow shadow(ItemId item, long epoch, RowsValue rows) {
         cancelShadow(item, epoch - 1);
         return shadows.compute(item, (same, open) -> {
@@ -202,7 +202,7 @@ public final class TableGroupStore implements RowItems {
                         revealed.map(CompletableFuture::completedFuture).orElseGet(() -> prepare(call)));
     }
 
-    /** The rows of a frozen customer of which there is no copy here. */
+    /** Returns the rows of a frozen customer of which this partition has no copy. */
     private String allRows(Call call) {
         return ((RowSource) carried(call).source())
                 .rows(call.item(), MAX_FROZEN_ROWS, MAX_FROZEN_BYTES)

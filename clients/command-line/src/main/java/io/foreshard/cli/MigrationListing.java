@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param blockedCleanUps what keeps migrations from ending, by the migration's id
  * @param reasons of requests, by the migration's id; those that are not known are left out
  */
-record MigrationTable(
+record MigrationListing(
         Topology topology,
         OperatorControls controls,
         Map<String, String> blockedCleanUps,

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class MigrationTableTest {
+class MigrationListingTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final Region EU = new Region("eu");
@@ -52,12 +52,12 @@ class MigrationTableTest {
         return new StoredRecord(record, 9, 9);
     }
 
-    private static MigrationTable table() {
+    private static MigrationListing table() {
         Topology topology = new Topology(
                 List.of(EU, US), Map.of(EU, Map.of(US, Duration.ofMillis(80))), Map.of(EU_1, EU, US_1, US));
         OperatorControls controls = new OperatorControls(
                 false, Map.of(), Map.of(), Map.of(HELD, "a test"), Map.of(), Set.of(), Set.of(), Map.of(), false);
-        return new MigrationTable(
+        return new MigrationListing(
                 topology,
                 controls,
                 Map.of("m-stuck", "the old copy in eu-1 cannot be deleted: no right"),
