@@ -118,7 +118,7 @@ final class StartUp {
         var status =
                 new StatusPublisher(parts.configuration, parts.stores, () -> parts.controls, election, parts.outbox);
         every(housekeeping, Stores.PROBE_EVERY, status);
-        Thread unused = resources.thread(PUBLISHER, new ShardMapPublisher(parts.etcd, election, parts.outbox));
+        repeat(PUBLISHER, new ShardMapPublisher(parts.etcd, election, parts.outbox)::runRound);
     }
 
     private boolean knowsPolicies() {
@@ -209,11 +209,10 @@ final class StartUp {
                                 FencePolicies.INTERVAL,
                                 new FencePolicies(id, tables, homes, sources))));
         var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
-        Thread unused = resources.thread("policy-enforcer", new PolicyEnforcer(parts.configuration, inForce, uses));
-        Thread unusedKeeper = resources.thread(
-                PartitionKeeper.ELECTION,
-                new PartitionKeeper(
-                        parts.configuration, parts.etcd, inForce, elected(PartitionKeeper.ELECTION, schemas)));
+        repeat(PolicyEnforcer.ELECTION, new PolicyEnforcer(parts.configuration, inForce, uses)::runRound);
+        var keeper = new PartitionKeeper(
+                parts.configuration, parts.etcd, inForce, elected(PartitionKeeper.ELECTION, schemas));
+        repeat(PartitionKeeper.ELECTION, keeper::runRound);
     }
 
     /** What a task needs that demands migrations while this executor is elected for it. */
@@ -240,6 +239,10 @@ final class StartUp {
         if (parts.configuration.shardMap().followItems()) {
             parts.reporter.listenToMoves(resources.add(new ItemFollower(homes, ready))::onMoved);
         }
+    }
+
+    private void repeat(String name, Rounds.Task task) {
+        Thread unused = resources.thread(name, new Rounds(name, task));
     }
 
     private ScheduledExecutorService timer(String name) {

@@ -14,11 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,14 +42,12 @@ public final class Listings implements AutoCloseable {
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final Predicate<PartitionId> isDown;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUED), DaemonThreads.named("listing"));
+    private final ExecutorService threads = DaemonThreads.boundedPool("listing", THREADS, QUEUED);
 
     /** @param isDown whether a partition is known not to answer: then it is not waited for */
     public Listings(Map<PartitionId, ? extends PartitionStore> stores, Predicate<PartitionId> isDown) {
         this.stores = stores;
         this.isDown = isDown;
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /** Every item that exists throughout is there, once; one that is written, deleted or moved meanwhile may or may not be. */

@@ -26,12 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -68,13 +66,7 @@ public final class FirstHomes implements AutoCloseable {
             .maximumSize(MAX_QUEUED)
             .expireAfterWrite(REPEAT_AFTER)
             .build();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            DaemonThreads.named("first-homes"));
+    private final ExecutorService threads = DaemonThreads.boundedPool("first-homes", THREADS, MAX_QUEUED);
 
     /** Asks the executors to move an item. */
     @FunctionalInterface
@@ -104,7 +96,6 @@ public final class FirstHomes implements AutoCloseable {
         this.stores = stores;
         this.requests = requests;
         this.isDrained = isDrained;
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /** Writes that create nothing where the policies forbid it. */

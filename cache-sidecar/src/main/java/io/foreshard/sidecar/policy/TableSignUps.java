@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -46,13 +47,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     private final Moves moves;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
     private final Map<ItemId, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            DaemonThreads.named("sign-up"));
+    private final ExecutorService threads = DaemonThreads.boundedPool("sign-up", THREADS, MAX_QUEUED);
 
     /** How a migration is requested, and where its outcome shows. */
     public record Moves(FirstHomes.MigrationRequests requests, HomeMap map) {}
@@ -63,7 +58,6 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         this.policies = policies;
         this.signUps = signUps;
         this.moves = moves;
-        threads.allowCoreThreadTimeOut(true);
     }
 
     @Override

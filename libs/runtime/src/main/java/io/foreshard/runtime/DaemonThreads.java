@@ -1,9 +1,15 @@
 package io.foreshard.runtime;
 
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Named threads that do not keep the process alive. */
 public final class DaemonThreads {
+
+    private static final long IDLE_SECONDS = 10;
 
     private DaemonThreads() {}
 
@@ -23,5 +29,13 @@ public final class DaemonThreads {
     /** For an executor service; all its threads have this name. */
     public static ThreadFactory named(String name) {
         return task -> of(name, task);
+    }
+
+    /** A pool for occasional blocking work. Its threads end when they are idle, and it rejects a task when its queue is full. */
+    public static ExecutorService boundedPool(String name, int threads, int maxQueued) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), named(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 }

@@ -22,17 +22,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * While this executor is elected, publishes every change of the shard map, in order, from where the one before it got to.
- * Consumers keep the highest revision of a key, so a change that is published twice does no harm. A thread of its own.
+ * Consumers keep the highest revision of a key, so a change that is published twice does no harm. For one thread; blocks.
  */
-public final class ShardMapPublisher implements Runnable {
+public final class ShardMapPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapPublisher.class);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(30);
     /** The next leader publishes at most so much once more. */
     private static final Duration STORE_EVERY = Duration.ofMinutes(1);
-
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final EtcdClient client;
     private final Election election;
@@ -46,19 +44,8 @@ public final class ShardMapPublisher implements Runnable {
         this.outbox = outbox;
     }
 
-    @Override
-    public void run() {
-        try {
-            while (!Thread.interrupted()) {
-                attempt();
-                TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void attempt() throws InterruptedException {
+    /** Publishes for as long as this executor is elected and no server fails. */
+    public void runRound() throws InterruptedException {
         try {
             if (election.campaign()) {
                 publish();
@@ -68,8 +55,6 @@ public final class ShardMapPublisher implements Runnable {
             if (!Thread.currentThread().isInterrupted()) {
                 outages.warn("the shard map is currently not published: {}", e.getMessage());
             }
-        } catch (RuntimeException e) {
-            LOG.error("publishing the shard map failed", e);
         }
     }
 

@@ -8,23 +8,20 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.runtime.LimitedLog;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** While this executor is elected, it evacuates the partitions that operators have named and relieves those that are over their capacity. It runs on a thread of its own. */
-public final class PartitionKeeper implements Runnable {
+/** While this executor is elected, it evacuates the partitions that operators have named and relieves those that are over their capacity. For one thread; blocks. */
+public final class PartitionKeeper {
 
     /** Name of the election. */
     public static final String ELECTION = "partition-keeper";
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionKeeper.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Departures.Surroundings on;
     private final PolicyEnforcer.Policies policies;
@@ -42,19 +39,8 @@ public final class PartitionKeeper implements Runnable {
         this.policies = policies;
     }
 
-    @Override
-    public void run() {
-        try {
-            while (!Thread.interrupted()) {
-                attempt();
-                TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void attempt() throws InterruptedException {
+    /** Takes the next step for each such partition, if this executor is elected. */
+    public void runRound() throws InterruptedException {
         try {
             // An executor that does not know the policies must not take the task from one that does.
             if (policies.all().get().isPresent()
@@ -67,8 +53,6 @@ public final class PartitionKeeper implements Runnable {
             outages.recovered();
         } catch (ControlPlaneException | StoreException e) {
             outages.warn("partitions are not evacuated or balanced at present: {}", e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("evacuating or balancing the partitions failed", e);
         }
     }
 

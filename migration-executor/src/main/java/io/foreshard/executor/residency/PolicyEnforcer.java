@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -39,15 +38,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * While this executor is elected, looks through all stores for items that a policy forbids where they are, and has them migrated: after each change of the
- * policies, when it was elected, and now and then. What it knows is in the stores, so another executor can continue at any time. A thread of its own.
+ * policies, when it was elected, and now and then. What it knows is in the stores, so another executor can continue at any time. For one thread; blocks.
  */
-public final class PolicyEnforcer implements Runnable {
+public final class PolicyEnforcer {
 
     /** Name of the election. */
     public static final String ELECTION = "policy-enforcer";
 
     private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration LOOK_EVERY = Duration.ofMinutes(10);
 
     /** While something is left the next look comes after this, then after twice as long, up to the last one. */
@@ -114,19 +112,8 @@ public final class PolicyEnforcer implements Runnable {
         this.parts = parts;
     }
 
-    @Override
-    public void run() {
-        try {
-            while (!Thread.interrupted()) {
-                attempt();
-                TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void attempt() throws InterruptedException {
+    /** Looks for violations and has them migrated, if this executor is elected and a look is due. */
+    public void runRound() throws InterruptedException {
         try {
             Optional<Set<OperatorPolicy>> inForce = policies.all().get();
             if (!parts.election().campaign()) {
@@ -138,8 +125,6 @@ public final class PolicyEnforcer implements Runnable {
             outages.recovered();
         } catch (ControlPlaneException e) {
             outages.warn("the placement policies are not enforced at present: {}", e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("enforcing the placement policies failed", e);
         }
     }
 
