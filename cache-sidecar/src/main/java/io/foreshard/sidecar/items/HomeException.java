@@ -30,6 +30,11 @@ public final class HomeException extends RuntimeException {
         return new HomeException(reason, why.isEmpty() ? text : text + "; " + why);
     }
 
+    /** For a request that is at fault itself, so that the answer does not blame a home. */
+    public static HomeException refused(String why) {
+        return new HomeException(Routing.Reason.BROKEN, "ERR " + why);
+    }
+
     public Routing.Reason reason() {
         return reason;
     }

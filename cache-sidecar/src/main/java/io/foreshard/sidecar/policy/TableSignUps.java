@@ -7,6 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.residency.SignUps;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
@@ -16,12 +17,10 @@ import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -115,18 +114,15 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
 
     private HomeException answer(ItemId item, Throwable failure) {
         Key key = Key.of(item);
-        if (failure instanceof SignUps.RefusedException) {
-            return HomeException.of(key, Routing.Reason.BROKEN, String.valueOf(failure.getMessage()));
+        if (failure instanceof SignUpRefusedException) {
+            return HomeException.refused(String.valueOf(failure.getMessage()));
         }
         if (failure instanceof TimeoutException) {
             return HomeException.of(key, Routing.Reason.MOVING, "the sign-up waits for an executor");
         }
         failures.warn("a customer could not sign up: {}", failure.getMessage());
         return failure instanceof StoreException e && !e.code().isRetryable()
-                ? HomeException.of(
-                        key,
-                        Routing.Reason.BROKEN,
-                        "the key column must hold the id, and the group must be installed by this release")
+                ? HomeException.of(key, Routing.Reason.BROKEN, "see the sidecar's log")
                 : HomeException.of(key, Routing.Reason.MOVING, "the sidecar's log says what the sign-up waits for");
     }
 

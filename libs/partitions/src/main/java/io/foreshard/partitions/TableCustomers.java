@@ -25,7 +25,7 @@ public interface TableCustomers {
      * Notes that a customer without rows exists, so that it can be migrated.
      *
      * @return the partition that the customer's first sign-up has wanted; empty if the customer has rows here
-     * @throws StoreException BROKEN if the key column can hold no such customer, or an earlier release has installed the group
+     * @throws SignUpRefusedException if the key column can hold no such customer, or an earlier release has installed the group
      */
     Optional<PartitionId> signUp(ItemId item, PartitionId wanted);
 

@@ -11,6 +11,7 @@ import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Located;
@@ -42,15 +43,6 @@ public final class SignUps {
      */
     public record Step(Home home, Optional<PartitionId> target) {}
 
-    /** The customer cannot sign up, and another attempt would not help. The message may be shown to clients. */
-    public static final class RefusedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        RefusedException(String message) {
-            super(message);
-        }
-    }
-
     /** @param stores all partitions; they stay the caller's to close */
     public SignUps(
             ForeshardConfiguration configuration,
@@ -71,6 +63,7 @@ public final class SignUps {
      * @param item with the customer as the group's key spells it
      * @param here the region that the customer should be near
      * @throws StoreException if the present home does not answer, or no partition accepts the customer at present
+     * @throws SignUpRefusedException if another attempt would not help
      */
     public Step next(ItemId item, Optional<OperatorPolicy> policy, Region here) {
         Located located = map.locate(item);
@@ -79,7 +72,8 @@ public final class SignUps {
                 policy.map(one -> allowed.allows(one, home.partition())).orElse(true);
         boolean hasEntry = located.level() == Located.Level.ITEM;
         if (!hasEntry && map.rule().filter(rule -> rule.isOfTables(item)).isEmpty()) {
-            throw new RefusedException(item.itemId() + " is no table group that was adopted; see foreshard adopt");
+            throw new SignUpRefusedException(
+                    item.itemId() + " is no table group that was adopted; see foreshard adopt");
         }
         if (hasEntry && isAllowed) {
             return new Step(home, Optional.empty());
@@ -88,7 +82,7 @@ public final class SignUps {
         PartitionId nearest = places.nearest(item, policy, here).orElse(home.partition());
         Optional<PartitionId> target = store(home.partition())
                 .tables()
-                .orElseThrow(() -> new RefusedException("partition " + home.partition() + " cannot hold tables"))
+                .orElseThrow(() -> new SignUpRefusedException("partition " + home.partition() + " cannot hold tables"))
                 .signUp(item, nearest)
                 .map(first -> places.accepts(first, item, policy) ? first : nearest);
         if (!isAllowed && target.equals(Optional.of(home.partition()))) {
@@ -103,7 +97,7 @@ public final class SignUps {
     private AsyncPartitionStore store(PartitionId id) {
         AsyncPartitionStore store = stores.get(id);
         if (store == null) {
-            throw new RefusedException("partition " + id + " is not in the configuration");
+            throw new SignUpRefusedException("partition " + id + " is not in the configuration");
         }
         return store;
     }

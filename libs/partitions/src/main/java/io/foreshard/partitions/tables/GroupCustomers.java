@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
@@ -37,6 +38,11 @@ final class GroupCustomers implements TableCustomers {
     private static final String WITH_ROWS =
             "SELECT name FROM foreshard_tables.table_group g WHERE EXISTS (SELECT FROM foreshard_tables.customers(g.name, '', 1)) ORDER BY name";
 
+    private static final String KEY_TYPE = "SELECT key_type FROM foreshard_tables.table_group WHERE name = ?";
+
+    /** The SQLSTATE with which a sign-up refuses an id that the key column cannot hold. */
+    private static final String WRONG_KEY = "22P02";
+
     private static final int PAGE = 1_000;
 
     /** Pages that are read of each table: 16 MiB, for an error of about two percent. */
@@ -66,8 +72,16 @@ final class GroupCustomers implements TableCustomers {
                             wanted.name()))
                     .map(PartitionId::new);
         } catch (StoreException e) {
-            throw e.code().isRetryable() || isCurrent() ? e : outdated(item.itemId());
+            if (e.getCause() instanceof SQLException cause && WRONG_KEY.equals(cause.getSQLState())) {
+                throw new SignUpRefusedException("'" + item.customerId() + "' is no customer of " + item.itemId()
+                        + ": the key column has the type " + keyType(item.itemId()));
+            }
+            throw e.code().isRetryable() || isCurrent() ? e : new SignUpRefusedException(outdatedFence(item.itemId()));
         }
+    }
+
+    private String keyType(String group) {
+        return pool.read(connection -> Statements.one(connection, KEY_TYPE, row -> row.getString(1), group));
     }
 
     @Override
@@ -190,9 +204,10 @@ final class GroupCustomers implements TableCustomers {
     }
 
     private StoreException outdated(String group) {
-        return new StoreException(
-                StoreException.Code.BROKEN,
-                "partition " + id + " lacks the fence of this release; run foreshard tables install " + group,
-                null);
+        return new StoreException(StoreException.Code.BROKEN, outdatedFence(group), null);
+    }
+
+    private String outdatedFence(String group) {
+        return "partition " + id + " lacks the fence of this release; run foreshard tables install " + group;
     }
 }

@@ -82,8 +82,11 @@ BEGIN
                 RAISE EXCEPTION USING ERRCODE = 'FS002',
                     MESSAGE = format('customer %s of %s is being migrated: try again in a new transaction', p_customer, p_group);
             ELSE
+                -- Only the partition in which customers start knows whether one is new, so no other may create it, even if a policy allows no other.
                 RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = coalesce(o.successor, o.left_for, nullif(g.home, g.partition), ''),
-                    MESSAGE = format('customer %s of %s is not at home here', p_customer, p_group);
+                    MESSAGE = format('customer %s of %s is not at home here', p_customer, p_group),
+                    HINT = format('Ask a sidecar for the home. If the customer is new, run: foreshard tables sign-up %s:%s --region REGION',
+                        p_customer, p_group);
             END IF;
         ELSIF g.has_policies THEN
             PERFORM foreshard_tables.require_allowed(p_group, p_customer);

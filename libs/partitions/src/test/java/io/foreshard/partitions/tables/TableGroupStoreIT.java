@@ -23,6 +23,7 @@ import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.TableCustomers;
 import java.io.IOException;
 import java.sql.Connection;
@@ -288,6 +289,23 @@ class TableGroupStoreIT {
         assertEquals(Optional.empty(), move.commit().or(move::cleanUp));
         assertEquals("FS001", refusal(EU, customer));
         write(US, customer);
+    }
+
+    @Test
+    void aSignUpWithAnIdOfTheWrongTypeIsRefusedWithTheTypeOfTheKey() {
+        SignUpRefusedException refused =
+                assertThrows(SignUpRefusedException.class, () -> customers(EU).signUp(new ItemId("anna", "shop"), US));
+        assertEquals("'anna' is no customer of shop: the key column has the type bigint", refused.getMessage());
+    }
+
+    @Test
+    void aPartitionThatCannotKnowWhetherACustomerIsNewNamesTheSignUp() {
+        ItemId customer = newcomer();
+        SQLException refused = assertThrows(SQLException.class, () -> write(US, customer));
+        assertEquals("FS001", refused.getSQLState());
+        assertTrue(
+                String.valueOf(refused.getMessage()).contains("foreshard tables sign-up " + customer.key()),
+                refused.getMessage());
     }
 
     @Test
