@@ -169,7 +169,10 @@ final class DrainCommand extends DeploymentCommand {
         if (progress.left() > 0) {
             parts.add(String.format(
                     Locale.ROOT, "%,d of %,d customers moved", progress.total() - progress.left(), progress.total()));
-            progress.timeLeft().ifPresent(time -> parts.add("about " + roughly(time) + " left"));
+            // The pace so far says nothing about how long an obstacle lasts.
+            progress.timeLeft()
+                    .filter(time -> progress.obstacles().isEmpty())
+                    .ifPresent(time -> parts.add("about " + roughly(time) + " left"));
         }
         if (!progress.obstacles().isEmpty()) {
             parts.add("held up by: " + String.join("; ", progress.obstacles()));

@@ -5,6 +5,8 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
+import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
@@ -188,11 +190,20 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
             return;
         }
         switch (event.getState()) {
-            case REFUSED, ABORTED -> failed(event.getMigrationId(), event.getCause() + " (" + event.getDetail() + ")");
+            case REFUSED, ABORTED -> failed(event.getMigrationId(), obstacle(event.getCause(), event.getDetail()));
             case COMMITTED, RELEASING, COOLDOWN, CLEANING, DONE ->
                 moved.addAndGet(underWay.remove(event.getMigrationId()) == null ? 0 : 1);
             case UNKNOWN, PLANNED, REGISTERED, COPYING, CATCHING_UP, SHADOWING, READY, FROZEN, ABORTING -> {}
         }
+    }
+
+    /** An operator needs to know what is in the way. The cause of an abort often says only which timer has ended the attempts. */
+    private static String obstacle(String cause, String detail) {
+        if (detail.isEmpty()) {
+            return cause;
+        }
+        return MigrationProtocol.lastFailure(detail)
+                .orElse(cause.equals(Cause.ABORT_REQUESTED.name()) ? detail : cause + " (" + detail + ")");
     }
 
     @Override

@@ -9,11 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ItemId;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.stack.Tasks;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,6 +59,7 @@ class PartitionsComeAndGoIT {
             deployment.run("drain", "eu-1", "--end");
             assertNothingIsLost(deployment, shop);
             assertAFullPartitionHandsCustomersToItsRegion(deployment);
+            assertABlockedEvacuationNamesItsObstacle(deployment);
         }
     }
 
@@ -215,5 +219,21 @@ class PartitionsComeAndGoIT {
         assertEquals(
                 List.of(), moved.stream().filter(id -> id.matches("old-1.")).toList(), "a policy excludes them");
         assertEquals(List.of("old-0"), deployment.sql("us-1", "SELECT id FROM public.accounts"));
+    }
+
+    /** A transaction that stays open keeps the only account of us-1 from being frozen. */
+    private void assertABlockedEvacuationNamesItsObstacle(ShopDeployment deployment) throws Exception {
+        try (Connection connection = deployment.connectToPartition("us-1");
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN; UPDATE public.accounts SET note = 'open' WHERE id = 'old-0'");
+            Callable<String> progress = () -> deployment
+                    .attempt("drain", "us-1", "--evacuate", "--timeout", "1")
+                    .text();
+            deployment.await(
+                    "the obstacle",
+                    () -> progress.call()
+                            .matches(
+                                    "(?s).*held up by: (?!ABORT_REQUESTED)[^;]*the move of customer old-0 waits for an open transaction.*"));
+        }
     }
 }

@@ -209,10 +209,14 @@ final class ShopDeployment implements AutoCloseable {
                 .build());
     }
 
+    Connection connectToPartition(String partition) throws SQLException {
+        String url = "jdbc:postgresql://" + postgres.endpoint() + "/" + database(partition);
+        return DriverManager.getConnection(url, postgres.user(), postgres.password());
+    }
+
     /** Runs SQL in a partition, past the data source, and returns the first column of its result. */
     List<String> sql(String partition, String sql) {
-        String url = "jdbc:postgresql://" + postgres.endpoint() + "/" + database(partition);
-        try (Connection connection = DriverManager.getConnection(url, postgres.user(), postgres.password())) {
+        try (Connection connection = connectToPartition(partition)) {
             return sql(connection, sql);
         } catch (SQLException e) {
             throw new IllegalStateException(e.getSQLState() + " " + e.getMessage(), e);

@@ -18,6 +18,7 @@ import java.util.Set;
  */
 public final class MigrationProtocol {
 
+    private static final String LAST_FAILURE = "the last try failed: ";
     private static final Set<Phase> ABORT_PHASES =
             Set.of(Phase.DECIDING_ABORT, Phase.THAWING, Phase.DROPPING, Phase.CLOSING, Phase.ABORTED);
 
@@ -150,7 +151,13 @@ public final class MigrationProtocol {
 
     /** When time runs out between retries, the store's message is what explains the abort. */
     private static String withLastFailure(String words, String failure) {
-        return (words.isEmpty() ? "" : words + "; ") + "the last try failed: " + failure;
+        return (words.isEmpty() ? "" : words + "; ") + LAST_FAILURE + failure;
+    }
+
+    /** The failure that was being retried when time ran out, if the detail of an abort names one. */
+    public static Optional<String> lastFailure(String detail) {
+        int start = detail.indexOf(LAST_FAILURE);
+        return start < 0 ? Optional.empty() : Optional.of(detail.substring(start + LAST_FAILURE.length()));
     }
 
     /** Updates the migration with whatever begins or ends when it enters a phase. */
