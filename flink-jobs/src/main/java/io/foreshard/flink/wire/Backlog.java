@@ -24,6 +24,7 @@ final class Backlog implements Serializable {
     private final long behindMillis;
     private final long settledNanos;
     private transient @Nullable RelativeClock relative;
+    private transient boolean begun;
     private transient boolean current;
     private transient long currentSinceNanos;
     private transient long eventTimeByClock;
@@ -66,6 +67,11 @@ final class Backlog implements Serializable {
         return nowNanos / 1_000_000_000;
     }
 
+    /** Returns whether any record has been read since the start. */
+    boolean hasBegun() {
+        return begun;
+    }
+
     /** Whether the last record was young. */
     boolean isCurrent() {
         return current;
@@ -96,6 +102,7 @@ final class Backlog implements Serializable {
         if (young && !current) {
             currentSinceNanos = nowNanos;
         }
+        begun = true;
         current = young;
         if (afterSilence && !young) {
             requireNonNull(partitions, "no partition yet").forEach(Silence::end);

@@ -24,7 +24,8 @@ final class Watermarks {
      * unread ones. So when old records come after a silence, all partitions of the instance are waited for again.
      *
      * <p>While all partitions of an instance are silent, event time follows the clock, so that windows end although nothing comes. It trails by a
-     * bound: what was written during a shorter outage of a source is not late when it arrives.
+     * bound: what was written during a shorter outage of a source is not late when it arrives. Before the first record it stands still, so that old logs
+     * can be sent to a job that has been waiting for them.
      *
      * @param clock compared with the records, by the time scale, to see whether they are old
      * @param trail event time behind the clock in silence
@@ -78,7 +79,7 @@ final class Watermarks {
         public void onPeriodicEmit(WatermarkOutput output) {
             if (!silence.lasts(output)) {
                 follow(output);
-            } else if (backlog.isSilent()) {
+            } else if (backlog.hasBegun() && backlog.isSilent()) {
                 output.emitWatermark(new Watermark(backlog.eventTimeByClock() - trailMillis));
                 output.markIdle();
             }

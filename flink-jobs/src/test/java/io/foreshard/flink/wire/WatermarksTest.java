@@ -177,6 +177,18 @@ class WatermarksTest {
     }
 
     @Test
+    void eventTimeWaitsForTheFirstRecordSoThatOldLogsAreNotTooLate() {
+        var alone = generator(hourly(Duration.ofSeconds(10)));
+        for (int second = 0; second < 1000; second++) {
+            passedMillis = 1000L * second;
+            alone.onPeriodicEmit(output);
+        }
+        assertEquals(
+                List.of(Long.toString(BEGINNING), "idle"),
+                reported.stream().distinct().toList());
+    }
+
+    @Test
     void whenTheOthersHaveCaughtUpItIsSilent() {
         var strategy = hourly(Duration.ofSeconds(10));
         var silent = generator(strategy);
