@@ -98,6 +98,33 @@ class SessionTrafficTest {
         assertTrue(result.moves() <= 57, () -> result.moves() + " moves for 55 arrivals");
     }
 
+    /** The monitors teach the planner to wait for a second access. The team's own record shows that its data should come before each shift. */
+    @Test
+    void shifts_are_foreseen_although_other_customers_have_taught_patience() {
+        int days = 8;
+        for (int minute = 5; minute < days * 24 * 60; minute += 20) {
+            long now = MONDAY_MILLIS + minute * 60_000L;
+            accesses.add(new Access(now, ITEM, minute / (12 * 60) % 2 == 0 ? HOME : AWAY, false));
+            for (int customer = 0; customer < 5; customer++) {
+                Region from = minute / 20 % 7 == 6 ? AWAY : HOME;
+                accesses.add(new Access(now, new ItemId("monitored-" + customer, "data"), from, false));
+            }
+        }
+        List<Long> minutesIntoShift = new ArrayList<>();
+        Replay replay = new Replay(
+                RoundTrips.alike(List.of(HOME, AWAY)),
+                SettingRecords.defaults(PlacementSettings.class),
+                forecast -> forecast,
+                (millis, item, target) -> {
+                    if (item.equals(ITEM)) {
+                        minutesIntoShift.add((millis - MONDAY_MILLIS) / 60_000 % (12 * 60));
+                    }
+                });
+        accesses.forEach(replay::accept);
+        assertEquals(2 * days - 1, minutesIntoShift.size());
+        assertEquals(List.of(719L, 719L, 719L, 719L), minutesIntoShift.subList(2 * days - 5, 2 * days - 1));
+    }
+
     /** If the item stays where the wrong forecast has sent it until the run's next milestone, hundreds of accesses are remote. */
     @Test
     void an_item_that_was_moved_ahead_in_vain_returns_within_a_long_run() {

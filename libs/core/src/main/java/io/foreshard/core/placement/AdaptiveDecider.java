@@ -22,9 +22,7 @@ final class AdaptiveDecider implements PlacementDecider {
     /** An item that is held back is looked at again until this long after its last run. */
     private static final long WAITING_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** A move ahead of demand starts this many times its usual duration before the hour, and a little more, so that few are late. */
-    private static final double LEAD_FACTOR = 2;
-
+    /** A move ahead of demand starts its usual duration and this much before the hour. To come early costs the accesses that the old region still makes. */
     private static final long LEAD_MARGIN_MILLIS = 5_000;
 
     private final PlacementSettings settings;
@@ -143,8 +141,7 @@ final class AdaptiveDecider implements PlacementDecider {
     /** Plans from the time at which a move that starts now would be over, lets the rules with foresight act on the plan, and sets the next tick. */
     private HorizonPlan anticipate(ItemPlacement item, long nowMillis) {
         AccessCosts prices = intake.prices(item);
-        long lead = Math.min(
-                settings.leadTime().toMillis(), Math.round(LEAD_FACTOR * prices.moveMillis()) + LEAD_MARGIN_MILLIS);
+        long lead = Math.min(settings.leadTime().toMillis(), prices.moveMillis() + LEAD_MARGIN_MILLIS);
         HorizonPlan plan = new HorizonPlan(item.demand(), item.regions, prices, nowMillis + lead);
         boolean inUse = item.run.known() && HorizonPlan.endOfHour(item.run.lastMillis()) > nowMillis + lead;
         item.virtual.anticipate(plan, inUse ? item.run.region() : -1, settings.benefitConfidence(), nowMillis, prices);

@@ -42,7 +42,7 @@ public record PlacementSettings(
                 value = "45m",
                 range = "0s..7d",
                 text =
-                        "How long before a predicted arrival a move starts at most; it usually starts twice its measured duration before")
+                        "How long before a predicted arrival a move starts at most; it usually starts its measured duration before")
         Duration leadTime,
 
         @Setting(

@@ -25,6 +25,11 @@ final class VirtualPlacements {
 
     private static final double VISITS_HALF_LIFE_MILLIS = 365 * 86_400_000.0;
     private static final double TIE = 1e-6;
+
+    /** A move ahead gains one access. One such success may be chance, so it takes two. */
+    private static final double MIN_GAIN = 1.5;
+
+    private static final Rule[] TIMED = {Rule.AHEAD_BY_HABIT, Rule.AHEAD_WHEN_SURE};
     private static final int RULES = Rule.ALL.length;
 
     private final Track[] tracks = new Track[RULES];
@@ -72,9 +77,25 @@ final class VirtualPlacements {
         heldBack = held;
     }
 
-    /** Returns the rule that the item follows. */
+    /**
+     * Returns the rule that the item follows now.
+     *
+     * <p>An election needs much evidence, because most rules win or lose by chance. A move by habit or by a sure forecast differs from following the first access
+     * in nothing but its timing, so the item's own record is enough to judge it. While such a rule is ahead of accesses, it leads if it has been cheaper for this
+     * item than both that and the elected rule.
+     */
     Rule leader() {
-        return guard.isUp() ? Rule.WORK_FUNCTION : elected;
+        if (guard.isUp()) {
+            return Rule.WORK_FUNCTION;
+        }
+        Rule leader = elected;
+        for (Rule rule : TIMED) {
+            double bar = Math.min(costs[leader.index()], costs[Rule.FOLLOW_LAST.index()]);
+            if (track(rule).isAhead() && costs[rule.index()] < bar - MIN_GAIN) {
+                leader = rule;
+            }
+        }
+        return leader;
     }
 
     /** Returns what being in one place instead of another has already lost under optimal moves. */
@@ -132,7 +153,6 @@ final class VirtualPlacements {
             changes++;
             changesInHour++;
             remember(false, reserve(-1, prices, new double[RULES]), shared);
-            // it before them.
             elect(prices, shared);
         }
         boolean misled = track(elected).isAhead() && track(elected).place() != region;
