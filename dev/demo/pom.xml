@@ -21,7 +21,6 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
-    <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId></dependency>
   </dependencies>
 
   <build>

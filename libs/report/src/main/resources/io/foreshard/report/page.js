@@ -3,6 +3,20 @@ const css = name => getComputedStyle(document.documentElement).getPropertyValue(
 const el = id => document.getElementById(id);
 const whole = x => Math.round(x).toLocaleString('en');
 const percent = x => (100 * x).toFixed(1) + ' %';
+const add = (parent, tag, text, kind) => {
+  const child = document.createElement(tag);
+  child.textContent = text;
+  if (kind) child.className = kind;
+  parent.append(child);
+  return child;
+};
+const shape = (parent, tag, attributes, text) => {
+  const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  Object.entries(attributes).forEach(([name, value]) => node.setAttribute(name, value));
+  if (text) node.textContent = text;
+  parent.append(node);
+  return node;
+};
 const tableLine = (id, cells, tag, kind) => { const tr = document.createElement('tr'); if (kind) tr.className = kind; cells.forEach(c => { const x = document.createElement(tag); x.textContent = c; tr.append(x); }); el(id).append(tr); };
 // lines: [{ label, stroke, width, dash, format, values }]
 const drawChart = (id, x, xs, title, y, lines) => {

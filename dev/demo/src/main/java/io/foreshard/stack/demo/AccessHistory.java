@@ -3,6 +3,7 @@ package io.foreshard.stack.demo;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
+import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -10,47 +11,77 @@ import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.whatif.Access;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Writes what the customers did before the replay to {@code access-logs}, as a company does with its old logs before it goes live. */
-final class AccessHistory {
+/**
+ * Writes what the customers did before the replay to {@code access-logs}, as a company does with its old logs before it goes live. Hours of event time pass
+ * while the demo prepares the replay, so the last accesses are written when their time comes, and the log has no gap.
+ */
+final class AccessHistory implements AutoCloseable {
 
-    private AccessHistory() {}
+    private final RecordCodec<AccessEvent> codec = RecordCodec.of(AccessEvent.class);
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("history"));
+    private final TimeScale timeScale;
+    private final String topic;
+    private final Producer<byte[], byte[]> producer;
 
-    /** @param start clock time of the replay's beginning; accesses that would lie after the present are left out */
-    static void publish(ForeshardConfiguration configuration, List<Access> past, Instant start) {
-        TimeScale timeScale = configuration.timeScale();
-        long startMillis = timeScale.toEventTime(start).toEpochMilli();
-        long nowMillis = timeScale.toEventTime(Instant.now()).toEpochMilli();
+    AccessHistory(ForeshardConfiguration configuration) {
         Region region = configuration.controlPlaneRegions().get(0);
         Map<String, Object> kafka = new HashMap<>(configuration.kafka().clientProperties(region));
-        String topic = configuration.kafka().name(Topic.ACCESS_LOGS);
-        RecordCodec<AccessEvent> codec = RecordCodec.of(AccessEvent.class);
-        try (Producer<byte[], byte[]> producer = new KafkaProducer<>(
-                ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer())) {
-            for (Access access : past) {
-                long millis = startMillis + access.timestampMillis();
-                if (millis >= nowMillis) {
-                    break;
-                }
-                AccessEvent event = AccessEvent.newBuilder()
-                        .setCustomerId(access.item().customerId())
-                        .setItemId(access.item().itemId())
-                        .setTimestamp(millis)
-                        .setRegion(access.region().name())
-                        .setOperation(access.isWrite() ? Operation.WRITE : Operation.READ)
-                        .build();
-                byte[] key = RecordKeys.ofCustomer(access.item().customerId());
-                var unused = producer.send(new ProducerRecord<>(topic, key, codec.encode(event)));
+        this.timeScale = configuration.timeScale();
+        this.topic = configuration.kafka().name(Topic.ACCESS_LOGS);
+        this.producer = new KafkaProducer<>(
+                ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /**
+     * Returns when the accesses up to the present are in Kafka. Nothing else may be logged before that, or they would be too late for the analyzer.
+     *
+     * @param start the clock time at which the replay begins
+     */
+    void publish(List<Access> past, Instant start) {
+        long startMillis = timeScale.toEventTime(start).toEpochMilli();
+        Instant now = Instant.now();
+        for (Access access : past) {
+            Access timed = access.at(startMillis + access.timestampMillis());
+            Instant due = start.plus(timeScale.toClockDuration(Duration.ofMillis(access.timestampMillis())));
+            if (due.isBefore(now)) {
+                send(timed);
+            } else {
+                long waitMillis = Duration.between(Instant.now(), due).toMillis();
+                var unused = timer.schedule(() -> send(timed), waitMillis, TimeUnit.MILLISECONDS);
             }
-            producer.flush();
         }
+        producer.flush();
+    }
+
+    private void send(Access access) {
+        AccessEvent event = AccessEvent.newBuilder()
+                .setCustomerId(access.item().customerId())
+                .setItemId(access.item().itemId())
+                .setTimestamp(access.timestampMillis())
+                .setRegion(access.region().name())
+                .setOperation(access.isWrite() ? Operation.WRITE : Operation.READ)
+                .build();
+        byte[] key = RecordKeys.ofCustomer(access.item().customerId());
+        var unused = producer.send(new ProducerRecord<>(topic, key, codec.encode(event)));
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        producer.close();
     }
 }

@@ -79,7 +79,8 @@ public final class Demo implements Callable<Integer> {
         out.println("For comparison, with the policy " + policy + ":");
         try (LocalStack stack = LocalStack.start(plan.stack(), new TerminalProgress(out))) {
             DemoResult run = new DemoRun(plan, options, stack).run(List.of());
-            return List.of(new DemoResult.Compared(policy, run.treated(), run.migrations(), run.wholeRun()));
+            return List.of(
+                    new DemoResult.Compared(policy, run.foreshard(), run.treated(), run.migrations(), run.wholeRun()));
         }
     }
 

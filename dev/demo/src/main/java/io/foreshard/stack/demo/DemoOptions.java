@@ -57,7 +57,7 @@ final class DemoOptions {
 
     @Option(
             names = "--customers",
-            description = "Customers of the generated workload (default: 400, with --tables 150).")
+            description = "Customers of the generated workload (default: 100, with --tables 150).")
     @Nullable
     Integer givenCustomers;
 
@@ -115,7 +115,7 @@ final class DemoOptions {
     boolean stay;
 
     int customers() {
-        return givenCustomers != null ? givenCustomers : tables ? 150 : 400;
+        return givenCustomers != null ? givenCustomers : tables ? 150 : 100;
     }
 
     int rate() {

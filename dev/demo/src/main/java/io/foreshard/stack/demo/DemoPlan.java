@@ -95,10 +95,7 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
         settings.put("controlGroup.share", Double.toString(options.control));
         settings.put("planner.policy", policy);
         settings.put("planner.leadTime", event(Duration.ofMillis(2500), factor));
-        settings.put("planner.cooldown", event(Duration.ofMillis(1500), factor));
         settings.put("planner.requestDeadline", event(Duration.ofSeconds(15), factor));
-        settings.put("planner.benefitConfidence", "0.5");
-        settings.put("planner.moveCostRoundTrips", "1.1");
         settings.put("executor.freezeDeadline", "5s");
         settings.put("executor.concurrency", Integer.toString(EXECUTOR_CONCURRENCY));
         settings.put("planner.tickInterval", event(Duration.ofMillis(1250), factor));

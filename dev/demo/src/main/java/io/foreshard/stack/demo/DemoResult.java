@@ -3,6 +3,7 @@ package io.foreshard.stack.demo;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,46 @@ record DemoResult(
         Whole wholeRun,
         List<Compared> compared,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tables tables,
-        List<Slice> timeline) {
+        List<Slice> timeline,
+        Load load,
+        Story story) {
+
+    /** Returns the result in one sentence. */
+    @JsonProperty
+    String summary() {
+        if (load.overloaded()) {
+            return String.format(
+                    Locale.ROOT,
+                    "This machine was overloaded, so the figures say little about Foreshard: %.0f %% of the local requests were slow, and a move took %.1f s.",
+                    100 * load.slowLocalShare(),
+                    load.moveSeconds());
+        }
+        return String.format(
+                Locale.ROOT,
+                "With Foreshard, %.0f %% of the requests waited for another region, against %.0f %% if the data stays put.",
+                100 * foreshard.paidRoundTripShare(),
+                100 * firstRegion.paidRoundTripShare());
+    }
+
+    /**
+     * How the machine coped. A request is slow if it took as long as the shortest round trip from its region.
+     *
+     * @param slowShare of all requests
+     * @param slowLocalShare of the requests that did not have to wait for another region
+     * @param moveSeconds the median clock time from the cause of a move to its commit
+     */
+    record Load(double slowShare, double slowLocalShare, double moveSeconds, boolean overloaded) {
+
+        private static final double MAX_SLOW_LOCAL_SHARE = 0.1;
+
+        /** In the compressed time of a default run, this is two hours. */
+        private static final double MAX_MOVE_SECONDS = 4;
+
+        static Load of(double slowShare, double slowLocalShare, double moveSeconds) {
+            boolean overloaded = slowLocalShare > MAX_SLOW_LOCAL_SHARE || moveSeconds > MAX_MOVE_SECONDS;
+            return new Load(slowShare, slowLocalShare, moveSeconds, overloaded);
+        }
+    }
 
     /**
      * Customers of the shop whose rows were in its own tables, over the whole run.
@@ -43,10 +83,10 @@ record DemoResult(
     record Tables(long customersMoved, long purchases, long lost, long doubled, long errors, double pauseP95Ms) {}
 
     /** Another policy's run of the same workload. */
-    record Compared(String policy, Group treated, Migrations migrations, Whole wholeRun) {}
+    record Compared(String policy, Placement placement, Group treated, Migrations migrations, Whole wholeRun) {}
 
     /**
-     * What one placement of the treated customers' data brought: {@code foreshard} as measured, the others by replays of the same accesses.
+     * What one placement of the treated customers' data brought, as {@link Placements} counts it.
      *
      * @param paidRoundTripShare of the accesses, whose clients waited for a round trip to another region
      * @param crossRegionReads by clients and prefetches

@@ -7,6 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.ServedBy;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.TopicTail;
@@ -30,6 +31,7 @@ final class EvidenceCollector implements AutoCloseable {
     private final Topology topology;
     private final List<ServedAccess> served = new ArrayList<>();
     private final Map<String, MoveObserved> moves = new HashMap<>();
+    private final Map<String, Long> decisionMillis = new HashMap<>();
     private final Set<String> seenEvents = new HashSet<>();
     private final List<TopicTail<?>> tails = new ArrayList<>();
 
@@ -37,6 +39,7 @@ final class EvidenceCollector implements AutoCloseable {
         this.topology = configuration.toTopology();
         tails.add(new TopicTail<>(configuration, Topic.ACCESS_LOGS, AccessEvent.class, this::onAccess));
         tails.add(new TopicTail<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class, this::onMigration));
+        tails.add(new TopicTail<>(configuration, Topic.MIGRATION_REQUESTS, MigrationRequest.class, this::onRequest));
     }
 
     private synchronized void onAccess(AccessEvent event) {
@@ -46,6 +49,10 @@ final class EvidenceCollector implements AutoCloseable {
                 event.getRegion(),
                 event.getBytes(),
                 event.getServedBy() == ServedBy.REMOTE_HOME));
+    }
+
+    private synchronized void onRequest(MigrationRequest request) {
+        decisionMillis.put(request.getId(), request.getCreatedAt());
     }
 
     private synchronized void onMigration(MigrationEvent event) {
@@ -77,7 +84,9 @@ final class EvidenceCollector implements AutoCloseable {
     }
 
     synchronized List<MoveObserved> moves() {
-        return List.copyOf(moves.values());
+        return moves.entrySet().stream()
+                .map(move -> move.getValue().requestedAt(decisionMillis.getOrDefault(move.getKey(), Long.MAX_VALUE)))
+                .toList();
     }
 
     @Override

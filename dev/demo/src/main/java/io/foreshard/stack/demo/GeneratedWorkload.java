@@ -65,10 +65,8 @@ public final class GeneratedWorkload {
         for (int customer = 0; customer < customers; customer++) {
             generator.customer(customer, pastDays + days);
         }
-        String description = customers + " generated customers with " + ITEMS.size() + " items each over " + days
-                + " days in " + regions.size() + " regions: shifts, commuters, travellers, residents, bursts (seed "
-                + seed
-                + ")";
+        String description = customers + " generated customers in " + regions.size() + " regions over " + days
+                + " days, among them teams in shifts, commuters and travellers (seed " + seed + ")";
         return new Workload(description, Duration.ofDays(days), generator.past, generator.accesses);
     }
 

@@ -10,7 +10,7 @@ import java.util.Set;
  * @param state latest state seen
  * @param cause of the latest transition
  * @param committedEventMillis event time of the commit, 0 if it did not commit
- * @param requestedEventMillis event time of its first event
+ * @param requestedEventMillis event time of the access or tick that led to it, or else of its first event
  * @param pauseMicros how long writes were frozen
  */
 record MoveObserved(
@@ -26,6 +26,11 @@ record MoveObserved(
 
     boolean committed() {
         return committedEventMillis > 0;
+    }
+
+    MoveObserved requestedAt(long eventMillis) {
+        long requested = Math.min(requestedEventMillis, eventMillis);
+        return new MoveObserved(item, targetRegion, state, cause, committedEventMillis, requested, pauseMicros);
     }
 
     /** The same after one more event; events of different Kafka partitions may come in any order. */

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -64,10 +65,11 @@ final class Replayer implements AutoCloseable {
 
     /**
      * @param start clock time of offset 0
-     * @param sent runs after each access
+     * @param sent receives each access when it has been answered
      * @return what the client saw, in no particular order
      */
-    List<Observation> replay(List<Access> accesses, Instant start, Runnable sent) throws InterruptedException {
+    List<Observation> replay(List<Access> accesses, Instant start, Consumer<Observation> sent)
+            throws InterruptedException {
         return byCustomer("a worker of the replay", accesses, Access::item, (client, access) -> {
             Instant due = start.plus(timeScale.toClockDuration(Duration.ofMillis(access.timestampMillis())));
             long waitNanos = Duration.between(Instant.now(), due).toNanos();
@@ -75,7 +77,7 @@ final class Replayer implements AutoCloseable {
                 throw new InterruptedException("the replay was closed");
             }
             Observation seen = send(client, access, Math.max(0, -waitNanos));
-            sent.run();
+            sent.accept(seen);
             return seen;
         });
     }

@@ -8,6 +8,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Accesses to replay, in order of time. Immutable.
@@ -18,6 +21,8 @@ import java.util.Map;
  * @param accesses ordered by their times, which count from the start of the workload
  */
 public record Workload(String description, Duration span, List<Access> past, List<Access> accesses) {
+
+    private static final int VISIT_ACCESSES = 4;
 
     public Workload {
         past = inOrder(past);
@@ -51,6 +56,35 @@ public record Workload(String description, Duration span, List<Access> past, Lis
 
     public List<ItemId> items() {
         return accesses.stream().map(Access::item).distinct().sorted().toList();
+    }
+
+    /**
+     * Chooses the item whose story the demo shows: the one with the most visits, a visit being a run of at least {@value #VISIT_ACCESSES} accesses. The choice
+     * depends on the workload alone, and not on how well the item is served.
+     */
+    ItemId mostMobileItem(Predicate<String> customers) {
+        Map<ItemId, List<Access>> byItem =
+                accesses.stream().collect(Collectors.groupingBy(Access::item, TreeMap::new, Collectors.toList()));
+        Comparator<Map.Entry<ItemId, List<Access>>> eligibleFirst =
+                Comparator.comparing(item -> customers.test(item.getKey().customerId()));
+        return byItem.entrySet().stream()
+                .max(eligibleFirst.thenComparingInt(item -> visits(item.getValue())))
+                .orElseThrow()
+                .getKey();
+    }
+
+    private static int visits(List<Access> accesses) {
+        int visits = 0;
+        int length = 0;
+        for (int index = 0; index < accesses.size(); index++) {
+            boolean continues = index > 0
+                    && accesses.get(index)
+                            .region()
+                            .equals(accesses.get(index - 1).region());
+            length = continues ? length + 1 : 1;
+            visits += length == VISIT_ACCESSES ? 1 : 0;
+        }
+        return visits;
     }
 
     /** The region of each customer's first access. */

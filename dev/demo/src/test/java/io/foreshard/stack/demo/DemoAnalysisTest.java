@@ -81,10 +81,9 @@ class DemoAnalysisTest {
         assertEquals(new Prefetch(14, 8, 0, 0), PrefetchSampler.sum(List.of(page, page)));
     }
 
-    @Test
-    void theReportHoldsItsDataAndItsCharts() throws IOException {
+    private DemoResult result(DemoResult.Load load) {
         DemoAnalysis analysis = analysis(List.of());
-        DemoResult result = new DemoResult(
+        return new DemoResult(
                 "a </script> workload",
                 1,
                 180,
@@ -101,9 +100,29 @@ class DemoAnalysisTest {
                 new DemoResult.Prefetch(3, 2, 1, 0),
                 analysis.whole(),
                 List.of(new DemoResult.Compared(
-                        "follow-last", analysis.treated(), analysis.migrations(), analysis.whole())),
+                        "follow-last",
+                        new DemoResult.Placement(0.25, 9, 25, 4096, 0.03),
+                        analysis.treated(),
+                        analysis.migrations(),
+                        analysis.whole())),
                 null,
-                analysis.timeline());
+                analysis.timeline(),
+                load,
+                new Story("c", "i", List.of(), List.of(), List.of()));
+    }
+
+    @Test
+    void anOverloadedMachineIsNamedInPlaceOfTheResult() {
+        assertEquals(
+                "With Foreshard, 10 % of the requests waited for another region, against 30 % if the data stays put.",
+                result(DemoResult.Load.of(0.12, 0.02, 1)).summary());
+        assertTrue(result(DemoResult.Load.of(0.28, 0.2, 1)).summary().startsWith("This machine was overloaded"));
+        assertTrue(result(DemoResult.Load.of(0.28, 0.02, 9)).summary().startsWith("This machine was overloaded"));
+    }
+
+    @Test
+    void theReportHoldsItsDataAndItsCharts() throws IOException {
+        DemoResult result = result(DemoResult.Load.of(0.12, 0.02, 1));
         Path page = folder.resolve("sub/report.html");
         DemoReport.writeHtml(result, page);
         Report.writeJson(result, folder.resolve("out.json"));
@@ -111,11 +130,11 @@ class DemoAnalysisTest {
         assertTrue(html.contains("uPlot=function") || html.contains("uPlot"), "the chart library is inside");
         assertTrue(!html.contains("a </script> workload"), "data cannot end the script");
         String json = Files.readString(folder.resolve("out.json"));
-        for (String name :
-                List.of("remote_share", "first_access_local_share", "p50_ms", "before_first_access", "double")) {
+        for (String name : List.of(
+                "remote_share", "first_access_local_share", "p50_ms", "before_first_access", "double", "summary")) {
             assertTrue(json.contains("\"" + name + "\""), name);
         }
-        assertTrue(DemoReport.terminal(result).contains("10 acknowledged writes, 0 lost"));
+        assertTrue(DemoReport.terminal(result).contains("Of 10 acknowledged writes, 0 were lost"));
         assertTrue(DemoReport.terminal(result).contains("follow-last"));
     }
 

@@ -18,7 +18,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Six accesses of one item of 100 bytes, counted by hand: a copy is held for 10 ms, a move takes 50 ms and costs 1.5 round trips. */
+/** Six accesses of one item of 100 bytes, counted by hand: a copy is held for 10 ms, a move takes 50 ms, pauses the item for 60 ms and costs 1.5 round trips. */
 class PlacementsTest {
 
     private static final Region A = new Region("a");
@@ -40,8 +40,8 @@ class PlacementsTest {
         ItemId other = new ItemId("other", "i");
         access(50, other, A, false, 500);
         List<MoveObserved> moves = List.of(
-                new MoveObserved(ITEM, "b", "COOLDOWN", "", 150, 100, 0),
-                new MoveObserved(other, "b", "COOLDOWN", "", 60, 10, 0),
+                new MoveObserved(ITEM, "b", "COOLDOWN", "", 150, 100, 60_000),
+                new MoveObserved(other, "b", "COOLDOWN", "", 60, 10, 60_000),
                 new MoveObserved(other, "a", "COOLDOWN", "", 70, 20, 0));
         NavigableMap<Long, Prefetch> prefetches =
                 new TreeMap<>(Map.of(0L, new Prefetch(3, 0, 0, 0), 300L, new Prefetch(5, 1, 0, 1)));
@@ -51,13 +51,28 @@ class PlacementsTest {
                 Map.of(new PartitionId("a-1"), A, new PartitionId("b-1"), B));
         placements = new Placements(
                 new DemoEvidence(1, 0, 0, served, seen, moves, prefetches),
-                new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5),
+                new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5, 1),
                 "c"::equals);
     }
 
+    /** The accesses at 100 and 120 come before the move, the one at 200 in its pause, and the one at 300 from the old region. */
     @Test
-    void theRunIsCountedByWhatItsClientsWaitedFor() {
-        check(3, 1, 2 + 2, 100 + 100 + 100 + 2 * 100, placements.measured());
+    void theRunIsCountedByItsMovesAndTheirPauses() {
+        check(4, 1, 2 + 2, 100 + 100 + 100 + 100 + 2 * 100, placements.measured());
+    }
+
+    @Test
+    void theStoryHasEveryRequestAndEveryHome() {
+        Story story = placements.story(ITEM);
+        assertEquals(
+                List.of(false, true, false, true, true, true),
+                story.requests().stream().map(Story.Request::remote).toList());
+        assertEquals(List.of(new Story.Home(0, "a"), new Story.Home(150 / 3.6e6, "b")), story.homes());
+    }
+
+    @Test
+    void onlyRequestsThatShouldHaveBeenQuickShowAnOverload() {
+        assertEquals(new DemoResult.Load(3 / 6.0, 0, 0.05, false), placements.load());
     }
 
     @Test
@@ -66,8 +81,8 @@ class PlacementsTest {
     }
 
     @Test
-    void followingTheLastAccessTakesAsLongAsTheMovesOfTheRun() {
-        check(3, 1, 2, 300 + 100, placements.followLast());
+    void followingTheLastAccessTakesAndPausesAsLongAsTheMovesOfTheRun() {
+        check(4, 1, 2, 300 + 100, placements.followLast());
     }
 
     @Test
