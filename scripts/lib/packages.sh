@@ -38,13 +38,15 @@ missing_to_test() {
     has_program pgbouncer || echo pgbouncer
     has_program nginx || echo nginx-light
     has_program kcat || echo kcat
+    has_program jq || echo jq
     has_program node || echo nodejs
     has_program npm || echo npm
 }
 
-# What the README's five minutes of use need beyond a stack, where there is such a package.
+# What the README and the tutorial need beyond a stack, where there is such a package.
 missing_to_try() {
     has_program kcat || ! is_available kcat || echo kcat
+    has_program jq || ! is_available jq || echo jq
 }
 
 is_available() {

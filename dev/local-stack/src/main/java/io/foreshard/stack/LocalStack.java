@@ -231,7 +231,9 @@ public final class LocalStack implements AutoCloseable {
             stages.start(servers);
             initialize();
             stages.start(services);
-            startJobs(Map.of());
+            if (plan.options.submitsJobs) {
+                startJobs(Map.of());
+            }
             requireAllAlive();
             record(state().with(StackState.Phase.RUNNING, ""));
         } catch (RuntimeException | InterruptedException e) {

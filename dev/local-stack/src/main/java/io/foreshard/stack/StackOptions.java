@@ -34,6 +34,9 @@ public final class StackOptions {
     public int executors = 2;
     public int etcdMembers = 1;
 
+    /** Whether the stack submits both jobs to its standalone Flink, or leaves that to the user. */
+    public boolean submitsJobs = true;
+
     /** Further flags of each member. */
     public Map<String, String> etcdFlags = Map.of();
 
@@ -80,6 +83,9 @@ public final class StackOptions {
         }
         if (executors < 0 || executors > 9) {
             throw new StackException("--executors " + executors + ": expected 0 to 9");
+        }
+        if (!submitsJobs && flink != FlinkMode.CLUSTER) {
+            throw new StackException("--no-jobs needs a Flink that you can submit jobs to: add --flink cluster");
         }
         if (etcdMembers != 1 && etcdMembers != 3) {
             throw new StackException(etcdMembers + " etcd members: expected 1 or 3");

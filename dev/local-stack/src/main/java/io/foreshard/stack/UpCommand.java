@@ -44,6 +44,9 @@ final class UpCommand extends FolderCommand {
     @Option(names = "--flink", description = "Where the jobs run: embedded, cluster or none (default: embedded).")
     private FlinkMode flink = FlinkMode.EMBEDDED;
 
+    @Option(names = "--no-jobs", description = "With --flink cluster: submit no jobs, so that you can do it yourself.")
+    private boolean withoutJobs;
+
     @Option(names = "--executors", paramLabel = "COUNT", description = "Migration executors, 0 to 9 (default: 2).")
     private int executors = 2;
 
@@ -105,6 +108,7 @@ final class UpCommand extends FolderCommand {
             stack.roundTrips = RegionDistances.between(all, roundTrips.given());
             stack.store = store;
             stack.flink = flink;
+            stack.submitsJobs = !withoutJobs;
             stack.executors = executors;
             stack.sidecars = !withoutSidecars;
             stack.timeScale = scale();

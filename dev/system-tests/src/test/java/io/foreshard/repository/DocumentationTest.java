@@ -70,7 +70,10 @@ class DocumentationTest {
                 "\\bscripts/([a-z-]+)",
                 name -> Files.exists(ROOT.resolve("scripts").resolve(name)));
         String commands = String.join("\n", SOURCES.values());
-        assertNamed("(?:`|scripts/|bin/)foreshard ([a-z]+)", name -> commands.contains("name = \"" + name + "\""));
+        assertNamed(
+                "(?:`|scripts/|bin/)foreshard ([a-z]+)",
+                name -> commands.contains("name = \"" + name + "\"")
+                        || commands.contains("aliases = \"" + name + "\""));
     }
 
     @Test
