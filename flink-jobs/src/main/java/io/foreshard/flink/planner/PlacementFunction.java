@@ -9,6 +9,7 @@ import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,8 +98,14 @@ final class PlacementFunction
         }
         PlannedItem item = known.get();
         Instant now = item.advance(eventMillis);
+        // A score or a tick of the present may have overtaken old runs, which must still move nothing.
+        Instant happened = record.value() instanceof AccessRun ? Instant.ofEpochMilli(eventMillis) : now;
+        Dispatch.Mode mode = mode(happened, context.timerService());
+        if (mode != Dispatch.Mode.ACT) {
+            item.placement().holdBack();
+        }
         List<PlacementDecision> decisions = intake.take(item, record, now);
-        Dispatch dispatch = dispatch(now, context.timerService());
+        Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode, now);
         dispatch.book(ledger.observe(item, record, now));
         finish(item, decisions, now, dispatch, context.timerService());
         items.remember(record.id());
@@ -131,7 +138,8 @@ final class PlacementFunction
         boolean behind =
                 watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;
-        Dispatch dispatch = dispatch(Instant.ofEpochMilli(eventMillis), context.timerService());
+        Instant now = Instant.ofEpochMilli(eventMillis);
+        Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode(now, context.timerService()), now);
         for (String itemId : items.due(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
@@ -152,14 +160,13 @@ final class PlacementFunction
         finish(item, decider.onTick(item.placement(), now), now, dispatch, timers);
     }
 
-    private Dispatch dispatch(Instant now, TimerService timers) {
+    private Dispatch.Mode mode(Instant eventTime, TimerService timers) {
         Instant clock = Instant.ofEpochMilli(timers.currentProcessingTime());
-        Duration lag = Duration.between(now, settings.timeScale().toEventTime(clock));
+        Duration lag = Duration.between(eventTime, settings.timeScale().toEventTime(clock));
         Dispatch.Mode configured = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
                 ? Dispatch.Mode.ADVISE
                 : Dispatch.Mode.ACT;
-        Dispatch.Mode mode = lag.compareTo(settings.catchUpBound()) > 0 ? Dispatch.Mode.LEARN : configured;
-        return new Dispatch(demands.constraints(), metrics, mode, now);
+        return lag.compareTo(settings.catchUpBound()) > 0 ? Dispatch.Mode.LEARN : configured;
     }
 
     /** Dispatches the decisions for an item and for the items that move with it, and stores the item. */

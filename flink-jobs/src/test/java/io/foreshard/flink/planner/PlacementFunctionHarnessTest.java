@@ -183,6 +183,44 @@ class PlacementFunctionHarnessTest {
         }
     }
 
+    /** In a backlog, one record reports a whole run. The item could not follow it, which must not discredit the rule that it started with. */
+    @Test
+    void long_visits_in_old_logs_leave_the_item_its_rule() throws Exception {
+        try (PlacementHarness harness = PlacementHarness.open(DEFAULTS)) {
+            harness.clock(MIDNIGHT);
+            for (int day = 1; day <= 6; day++) {
+                Instant start = BEGIN.plus(Duration.ofDays(day));
+                harness.give(run(day % 2 == 1 ? "us-east" : "eu-west", start, 200));
+            }
+            harness.give(run("us-east", MIDNIGHT, 1));
+            assertEquals(1, harness.requests().size());
+            String reason = harness.requests().get(0).getReason();
+            assertTrue(reason.contains("the leading rule is to follow the first access"), reason);
+        }
+    }
+
+    @Test
+    void an_old_run_moves_nothing_although_a_score_of_the_present_has_overtaken_it() throws Exception {
+        try (PlacementHarness harness = PlacementHarness.open(DEFAULTS)) {
+            harness.clock(MIDNIGHT).give(PlannerRecord.of(Turns.score(DOC, "eu-west-1", 3, MIDNIGHT)));
+            harness.give(run("us-east", BEGIN, 200));
+            assertEquals(List.of(), harness.requests());
+        }
+    }
+
+    /** Returns a run with one access per second, of an item whose home is in Europe. */
+    private static PlannerRecord run(String region, Instant start, int length) {
+        AccessRun any = Turns.of(DOC, "eu-west-1", 3, BEGIN, MIDNIGHT).get(0);
+        return PlannerRecord.of(AccessRun.newBuilder(any)
+                .setId("run-" + start)
+                .setRegion(region)
+                .setStart(start.toEpochMilli())
+                .setLastAccess(start.plusSeconds(length - 1L).toEpochMilli())
+                .setLength(length)
+                .setPrevious(null)
+                .build());
+    }
+
     @Test
     void a_request_that_is_never_answered_does_not_block_for_ever() throws Exception {
         try (PlacementHarness harness = taught(DEFAULTS, DOC)) {

@@ -89,6 +89,11 @@ public final class ItemPlacement {
         moves.withdraw();
     }
 
+    /** Records that the item could not move during the accesses that are reported next. What they cost is then not held against its leading rule. */
+    public void holdBack() {
+        virtual.holdBack(true);
+    }
+
     /** The prefetch that was just decided will not be hinted. */
     public void withdrawHint() {
         moves.withdrawHint();
