@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,16 +29,18 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
 
     ChaosResult run() throws IOException, InterruptedException {
         if (!plan.tables()) {
-            return run(List.of());
+            return run(List.of(), () -> {});
         }
         try (ShopClients shop = new ShopClients(stack, plan.seed());
                 Newcomers newcomers = new Newcomers(stack, shop.dataSources(), plan.seed())) {
             shop.start();
             newcomers.start();
-            ChaosResult result = run(Stream.concat(ShopClients.items().stream(), Newcomers.firstItems().stream())
-                    .toList());
+            List<ItemId> rows = Stream.concat(ShopClients.items().stream(), Newcomers.firstItems().stream())
+                    .toList();
+            List<Shopper> created = new ArrayList<>();
+            // Sign-ups and policy changes start migrations, and the audit waits until none is left.
+            ChaosResult result = run(rows, () -> created.addAll(newcomers.stop()));
             shop.stop();
-            List<Shopper> created = newcomers.stop();
             shop.include(created);
             progress.log(shop.purchases() + " purchases in the shop, " + created.size() + " new customers");
             return result.with(
@@ -47,13 +50,18 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
         }
     }
 
+    private interface Step {
+        void run() throws InterruptedException;
+    }
+
     /** @param others items that migrate as well */
-    private ChaosResult run(List<ItemId> others) throws IOException, InterruptedException {
+    private ChaosResult run(List<ItemId> others, Step beforeAudit) throws IOException, InterruptedException {
         try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
                 CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
                 Residency residency = new Residency(stack, load, plan.seed(), progress::log)) {
             load.start(plan.clients(), plan.seed());
             Map<FaultKind, Integer> done = play(faults, residency, load);
+            beforeAudit.run();
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
             List<Violation> misplaced = residency.end();
             return new ChaosResult(plan, done, residency.relocated(), 0, seen.with(misplaced));
