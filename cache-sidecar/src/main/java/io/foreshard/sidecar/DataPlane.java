@@ -6,9 +6,11 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.sidecar.command.Commands;
 import io.foreshard.sidecar.command.HomeCommands;
+import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.HomeMap;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -66,6 +69,7 @@ record DataPlane(
      *
      * @param nearby partitions of this region
      * @param connectionsPerHome to each partition; half of them read, half write
+     * @param keyRulesAgreed whether the other sidecars use the same key rules
      * @param cacheable whether policies allow a copy of this key in this region
      * @param info returns the text of INFO
      */
@@ -75,6 +79,8 @@ record DataPlane(
             StoreWrites writes,
             NewCustomers newCustomers,
             Map<PartitionId, HomeCommands.Address> addresses,
+            Set<String> tableGroups,
+            BooleanSupplier keyRulesAgreed,
             HomeCommands.Spelling spelling,
             HomeCommands.TableHomes tableHomes,
             int connectionsPerHome,
@@ -103,15 +109,17 @@ record DataPlane(
         WritePath writes = new WritePath(local, on.regional(), on.shadows(), homes, on.clock());
         CommandRunner runner = new CommandRunner(
                 reads, writes, on.log(), on.clock(), settings.limits().outputBufferBytes());
-        Listings listings = new Listings(on.stores(), homes::isDown);
+        Listings listings = new Listings(on.stores(), homes, on.tableGroups());
+        KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), on.tableGroups(), on.keyRulesAgreed());
         SlowLog slowLog = new SlowLog(settings.slowLog(), on.clock());
         HomeCommands directory = new HomeCommands(
+                keys,
                 on.map(),
                 on.addresses(),
                 on.spelling(),
                 on.tableHomes(),
                 (key, write, home, micros) -> on.log().reported(key, write, homes.tierOf(home.partition()), micros));
-        Commands commands = new Commands(new Commands.Services(on.info(), listings::itemsOf, directory, slowLog));
+        Commands commands = new Commands(new Commands.Services(on.info(), keys, listings, directory, slowLog));
         RespServer server = new RespServer(
                 own,
                 settings.limits(),

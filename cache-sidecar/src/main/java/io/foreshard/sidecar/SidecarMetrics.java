@@ -36,6 +36,7 @@ final class SidecarMetrics implements RequestLog {
     private final Counter errors = Counter.builder("foreshard.sidecar.errors")
             .description("Commands answered with an error")
             .register(registry);
+    private final Refusals refusals = new Refusals(registry);
     private final AccessLog log;
     private volatile BiConsumer<ItemCopy, Tier> accesses = (copy, tier) -> {};
     private final InstantSource clock;
@@ -133,6 +134,11 @@ final class SidecarMetrics implements RequestLog {
             errors.increment();
             commands.failed(name);
         }
+    }
+
+    @Override
+    public void refused(String command, String refusal) {
+        refusals.add(command, refusal);
     }
 
     private Map<Tier, Counter> counters(String name, String help) {

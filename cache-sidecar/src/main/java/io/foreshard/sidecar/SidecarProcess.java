@@ -1,5 +1,7 @@
 package io.foreshard.sidecar;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -28,6 +30,7 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.KeyRuleRegister;
 import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.partitions.etcd.ShardMapReader;
@@ -129,6 +132,7 @@ final class SidecarProcess implements Service {
     private final SidecarMetrics metrics;
     private final EventLoops loops;
     private final DataPlane plane;
+    private final KeyRuleAgreement keyRules;
     private volatile boolean ready;
 
     /**
@@ -157,8 +161,11 @@ final class SidecarProcess implements Service {
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
-        awaitRule();
+        boolean etcdAnswers = awaitRule();
+        SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         FirstContact.initialize(stores.values(), map.rule().orElseThrow(), FIRST_CONTACT);
+        keyRules = new KeyRuleAgreement(configuration, new KeyRuleRegister(etcd), stores.values());
+        agreeOnKeyRules(lease, etcdAnswers);
         Watermarks watermarks = new Watermarks(
                 stores.keySet(),
                 new Streams(configuration.kafka().settings(Topic.ITEM_CHANGES).partitions()));
@@ -178,9 +185,22 @@ final class SidecarProcess implements Service {
                 Topic.PLACEMENT_POLICIES, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING, policies.topic());
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetch(policies, homes, shadows, onRequest);
-        publishChanges(map.rule().orElseThrow());
+        publishChanges(map.rule().orElseThrow(), lease);
         LOG.info("sidecar of {} listens on {}", region, plane.server().address());
         ready = true;
+    }
+
+    private void agreeOnKeyRules(SessionLease lease, boolean etcdAnswers) throws InterruptedException {
+        try {
+            keyRules.join(name(), lease, etcdAnswers, resources);
+        } catch (IllegalStateException e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    private String name() {
+        return region + "-" + ProcessHandle.current().pid();
     }
 
     private void openStore(PartitionId id, PartitionConfiguration partition) {
@@ -208,7 +228,7 @@ final class SidecarProcess implements Service {
                             own.metricsPort(),
                             "sidecars.*.metricsPort",
                             () -> metrics.registry().scrape(),
-                            () -> ready)
+                            () -> ready && keyRules.holds())
                     .withJsonBelow("/v1/home/", this::home));
         }
     }
@@ -219,8 +239,10 @@ final class SidecarProcess implements Service {
             throw new IllegalArgumentException(
                     "sidecar.users is set: log in with a Redis client and use FORESHARD.HOME");
         }
-        Map<String, Object> home = plane().directory()
-                .locate(itemOf(key, configuration.tables().keySet()), 0)
+        HomeCommands directory = plane().directory();
+        ItemId spelled = itemOf(key, configuration.tables().keySet());
+        Map<String, Object> home = directory
+                .locate(directory.itemOf(0, spelled.key().getBytes(UTF_8)), 0)
                 .join();
         return JSON.valueToTree(home).toString();
     }
@@ -252,6 +274,8 @@ final class SidecarProcess implements Service {
                         firstHomes().restrictedBy(policies),
                         newCustomers(policies),
                         addresses,
+                        configuration.tables().keySet(),
+                        keyRules::holds,
                         spellings()::of,
                         signUps(policies, homes),
                         connectionsPerHome(),
@@ -318,8 +342,8 @@ final class SidecarProcess implements Service {
                 .orElse(2);
     }
 
-    /** The rule in etcd, or, while etcd does not answer, the one that the stores go by. */
-    private void awaitRule() throws InterruptedException {
+    /** The rule in etcd, or, while etcd does not answer, the one that the stores go by. Returns whether etcd has answered. */
+    private boolean awaitRule() throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
         long patienceUntil = System.nanoTime() + PATIENCE_WITH_ETCD.toNanos();
         while (!map.awaitRule(Duration.ofSeconds(1))) {
@@ -332,7 +356,7 @@ final class SidecarProcess implements Service {
                             "etcd at {} does not answer; starting with the default rule that the stores hold",
                             configuration.etcd().endpointsFrom(region));
                     map.assumeRule(held.get());
-                    return;
+                    return false;
                 }
                 waiting.warn(
                         "waiting for the default rule in etcd at {}; check that etcd runs there and that"
@@ -341,6 +365,7 @@ final class SidecarProcess implements Service {
             }
             TimeUnit.SECONDS.sleep(1); // it returns immediately when etcd answers and holds no rule
         }
+        return true;
     }
 
     /** Empty if etcd does not answer. */
@@ -354,13 +379,11 @@ final class SidecarProcess implements Service {
     }
 
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
-    private void publishChanges(DefaultRule rule) {
-        SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
-        String candidate = region + "-" + ProcessHandle.current().pid();
+    private void publishChanges(DefaultRule rule, SessionLease lease) {
         stores.forEach((id, store) -> {
             PartitionWork.Publishing publishing = localStores.containsKey(id)
                     ? new PartitionWork.Publishing(
-                            new Election(etcd, lease, "change-publisher-" + id, candidate),
+                            new Election(etcd, lease, "change-publisher-" + id, name()),
                             messaging.changePublisher(store))
                     : null;
             new PartitionWork(store, rule, publishing).start(resources);

@@ -27,7 +27,6 @@ class DecoderFuzzTest {
     /** One in so many is watched by Netty's own leak detector, which costs fifty times as much as the accounts of the allocator. */
     private static final int WATCHED = 100;
 
-    /** No key in it is an item, so that every command is answered at once. */
     private static final List<String> REQUESTS = List.of(
             "*1\r\n$4\r\nPING\r\n",
             "*2\r\n$4\r\nECHO\r\n$5\r\nhello\r\n",
@@ -78,6 +77,7 @@ class DecoderFuzzTest {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         ByteBufUtil.setLeakListener((type, records) -> LEAKS.incrementAndGet());
         sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1));
+        sidecar.acceptsKeys.set(false); // so that every command is answered immediately
     }
 
     @AfterAll
@@ -115,8 +115,7 @@ class DecoderFuzzTest {
 
     private static void mutate(StringBuilder input, Random random) {
         int at = random.nextInt(input.length());
-        char any = (char) random.nextInt(256);
-        char other = any == ':' ? '0' : any; // with a colon it might be an item after all
+        char other = (char) random.nextInt(256);
         switch (random.nextInt(4)) {
             case 0 -> input.setCharAt(at, other);
             case 1 -> input.insert(at, other);

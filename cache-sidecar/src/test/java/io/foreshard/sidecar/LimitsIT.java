@@ -164,12 +164,12 @@ class LimitsIT {
         try (RawConnection client = connect()) {
             send(client, "MULTI\r\nSET c:x 1\r\nGET c:x\r\nEXEC\r\nGET c:x\r\n");
             assertEquals("+OK\r\n", client.reply());
-            assertTrue(client.reply().startsWith("-ERR transactions are not supported"));
-            assertTrue(client.reply().startsWith("-ERR transactions are not supported"));
+            assertTrue(client.reply().startsWith("-UNSUPPORTED transactions are not supported"));
+            assertTrue(client.reply().startsWith("-UNSUPPORTED transactions are not supported"));
             assertTrue(client.reply().startsWith("-EXECABORT Nothing was done, since transactions are not supported"));
             assertEquals("$-1\r\n", client.reply());
             assertEquals("-ERR EXEC without MULTI\r\n", client.call("EXEC"));
-            assertTrue(client.call("WATCH", "c:x").startsWith("-ERR transactions are not supported"));
+            assertTrue(client.call("WATCH", "c:x").startsWith("-UNSUPPORTED transactions are not supported"));
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A sidecar in this JVM on model stores: two regions, a partition each, the map a rule with exceptions set by the test. */
@@ -57,6 +58,9 @@ final class ModelSidecar implements AutoCloseable {
      * overlap count once, so this is the number of round trips that a client has waited for.
      */
     final AtomicInteger roundTrips = new AtomicInteger();
+
+    /** False makes it refuse every key, as if the other sidecars had other key rules. */
+    final AtomicBoolean acceptsKeys = new AtomicBoolean(true);
 
     final DataPlane plane;
     private final EventLoops loops = new EventLoops(2);
@@ -105,6 +109,8 @@ final class ModelSidecar implements AutoCloseable {
                         StoreWrites::direct,
                         NewCustomers.BY_RULE,
                         Map.of(),
+                        Set.of(),
+                        acceptsKeys::get,
                         CompletableFuture::completedFuture,
                         map::locate,
                         8,
@@ -123,6 +129,11 @@ final class ModelSidecar implements AutoCloseable {
     /** Another sidecar on the same stores, whose clock differs from theirs. */
     ModelSidecar withClock(Duration ahead) {
         return new ModelSidecar(rule, stores, Map.of(), () -> CLOCK.instant().plus(ahead), 0);
+    }
+
+    /** Another sidecar on the same stores. */
+    ModelSidecar with(Map<String, Object> options) {
+        return new ModelSidecar(rule, stores, options, CLOCK, 0);
     }
 
     private static Map<PartitionId, PartitionStore> stores(DefaultRule rule) {

@@ -32,7 +32,8 @@ class RedisParityIT {
 
     @BeforeAll
     static void start() {
-        redis = RedisServer.start(folder.resolve("redis"), RedisOptions.cache(64L << 20));
+        redis = RedisServer.start(
+                folder.resolve("redis"), RedisOptions.cache(64L << 20).with("databases", "16"));
         sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1, ModelSidecar.US_1));
     }
 
@@ -222,6 +223,23 @@ class RedisParityIT {
         "SELECT 0",
         "SELECT 99",
         "SELECT x",
+        "SELECT 15",
+        "GET c:n",
+        "SET c:n other",
+        "KEYS c:n*",
+        "SELECT 16",
+        "SELECT 0",
+        "GET c:n",
+        "KEYS c:fres?",
+        "KEYS nobody*",
+        "SET c:\u00ff\u0000 binary",
+        "GET c:\u00ff\u0000",
+        "SET c: empty",
+        "GET c:",
+        "SET nocolon 1",
+        "GET nocolon",
+        "SET :1:a 1",
+        "GET :1:a",
         "AUTH secret",
         "AUTH default secret",
         "AUTH nobody secret",

@@ -10,6 +10,8 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import java.io.IOException;
@@ -111,6 +113,17 @@ class ScanIT {
         assertEquals(sidecar.stores.size(), sidecar.listings.get(), "one listing for all pages");
     }
 
+    @Test
+    void a_search_through_all_customers_is_bounded() throws IOException {
+        PartitionStore store = Objects.requireNonNull(sidecar.stores.get(EU_1));
+        for (int i = 0; i <= 10_000; i++) {
+            store.apply(new ItemId("c" + i, "a"), 1, new OperationId(1, i), new Mutation.Add(1));
+        }
+
+        assertTrue(client.call("KEYS", "c*").startsWith("-UNSUPPORTED a pattern that names no customer is limited"));
+        assertEquals(List.of("0", "c9999:a"), page("SCAN", "0", "MATCH", "c9999*"));
+    }
+
     /** As at another sidecar. */
     @Test
     void another_connection_can_continue_and_sees_what_was_written_meanwhile() throws IOException {
@@ -131,15 +144,14 @@ class ScanIT {
     }
 
     @Test
-    void any_other_pattern_is_refused_with_what_is_expected() throws IOException {
-        for (String pattern : List.of("*", "cust*:a", "cust42", "?:x", "[a-c]:*", ":*", "cust42:[ab]", "")) {
+    void what_it_cannot_do_is_refused() throws IOException {
+        for (String pattern : List.of("[a-c]:*", "cust42:[ab]")) {
             String reply = client.call("SCAN", "0", "MATCH", pattern);
-            assertTrue(reply.startsWith("-ERR SCAN lists the items of one customer: expected MATCH"), pattern + reply);
+            assertTrue(reply.startsWith("-UNSUPPORTED a pattern may have"), pattern + reply);
         }
-        assertTrue(client.call("SCAN", "0").startsWith("-ERR SCAN lists"));
         assertEquals("-ERR invalid cursor\r\n", client.call("SCAN", "x", "MATCH", "c:*"));
         assertEquals("-ERR syntax error\r\n", client.call("SCAN", "0", "MATCH"));
         assertEquals("-ERR syntax error\r\n", client.call("SCAN", "0", "COUNT", "0", "MATCH", "c:*"));
-        assertTrue(client.call("SCAN", "0", "MATCH", "c:*", "TYPE", "hash").startsWith("-ERR SCAN with TYPE"));
+        assertTrue(client.call("SCAN", "0", "MATCH", "c:*", "TYPE", "hash").startsWith("-UNSUPPORTED SCAN with TYPE"));
     }
 }

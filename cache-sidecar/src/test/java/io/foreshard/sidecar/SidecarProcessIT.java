@@ -233,7 +233,7 @@ class SidecarProcessIT {
             String home = connection.call("FORESHARD.HOME", "app:shop", "7");
             assertTrue(home.startsWith("*14\r\n$9\r\npartition\r\n" + bulk("eu-1")), home);
             assertTrue(home.contains(bulk("port") + bulk("" + eu1)), home);
-            assertTrue(connection.call("FORESHARD.HOME", "app").startsWith("-ERR"));
+            assertTrue(connection.call("FORESHARD.SIGNUP", "app").startsWith("-ERR"));
             assertTrue(
                     connection.call("FORESHARD.ACCESS", "app:shop", "LOOK", "1").startsWith("-ERR"));
             assertEquals("+OK\r\n", connection.call("FORESHARD.ACCESS", "app:shop", "WRITE", "1500"));

@@ -20,8 +20,10 @@ final class Arguments {
 
     private final byte[][] all;
     private final Session session;
+    private final KeySpace keys;
 
-    Arguments(byte[][] all, Session session) {
+    Arguments(byte[][] all, Session session, KeySpace keys) {
+        this.keys = keys;
         this.all = all;
         this.session = session;
     }
@@ -63,16 +65,16 @@ final class Arguments {
         return Arrays.stream(all, index, all.length).map(Bytes::wrap).toList();
     }
 
-    Key key(int index) {
-        return new Key(all[index]);
+    Key key(int index) throws CommandException {
+        return keys.key(session.database(), all[index]);
     }
 
-    List<Key> keysFrom(int index) {
-        List<Key> keys = new ArrayList<>(all.length - index);
+    List<Key> keysFrom(int index) throws CommandException {
+        List<Key> found = new ArrayList<>(all.length - index);
         for (int i = index; i < all.length; i++) {
-            keys.add(key(i));
+            found.add(key(i));
         }
-        return keys;
+        return found;
     }
 
     long integer(int index) throws CommandException {

@@ -1,7 +1,5 @@
 package io.foreshard.sidecar.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 
 /**
@@ -42,8 +40,7 @@ record Command(
         boolean writes = flags.contains("write");
         int last = lastKey < 0 ? request.length + lastKey : lastKey;
         for (int i = firstKey; i > 0 && i <= last; i += keyStep) {
-            String key = new String(request[i], UTF_8);
-            if (!(writes ? user.mayWrite(key) : user.mayRead(key))) {
+            if (!user.mayAccess(request[i], writes)) {
                 return false;
             }
         }

@@ -15,7 +15,12 @@ final class CommandException extends Exception {
         return new CommandException("ERR wrong number of arguments for '" + command + "' command");
     }
 
-    Reply reply() {
+    /** @param why must not quote the request, since it is logged once per text */
+    static CommandException unsupported(String why) {
+        return new CommandException(Reply.Failure.UNSUPPORTED + why);
+    }
+
+    Reply.Failure reply() {
         return new Reply.Failure(String.valueOf(getMessage()));
     }
 }

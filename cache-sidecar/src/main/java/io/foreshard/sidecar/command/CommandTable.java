@@ -26,8 +26,9 @@ final class CommandTable {
         addHashes();
         group = "generic";
         addGeneric();
-        Scans scans = new Scans(services.itemsOf());
-        add("scan", -2, SCAN, 0, "Lists the keys of one customer", scans::scan);
+        Scans scans = new Scans(services.keys(), services.listings());
+        add("scan", -2, SCAN, 0, "Lists keys page by page", scans::scan);
+        add("keys", 2, SCAN, 0, "Lists keys", scans::keys);
         addHomes(services.homes());
         group = "connection";
         addConnection();
@@ -100,7 +101,7 @@ final class CommandTable {
         answer("reset", 1, BEFORE_LOGIN, "Makes the connection like a new one", (a, s) -> s.reset());
         answer("acl", -2, CONNECTION, "Returns the user of this connection", ConnectionCommands::acl);
         add("quit", -1, BEFORE_LOGIN, 0, "Closes the connection", a -> new Plan.Answer(Reply.OK, true));
-        answer("select", 2, CONNECTION, "Selects database 0, the only one", ConnectionCommands::select);
+        answer("select", 2, CONNECTION, "Selects a database", ConnectionCommands::select);
         answer("client", -2, CONNECTION, "About this connection", ConnectionCommands::client);
         answer("config", -2, CONNECTION, "Returns the settings that clients need", ConnectionCommands::config);
         answer("readonly", 1, CONNECTION, "Bounded-staleness reads", (a, s) -> s.readWrite(false));

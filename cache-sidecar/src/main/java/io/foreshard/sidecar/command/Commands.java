@@ -2,8 +2,7 @@ package io.foreshard.sidecar.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.foreshard.core.ItemId;
-import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Listings;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,20 +30,22 @@ public final class Commands {
 
     private final CommandTable table;
     private final Command get;
+    private final KeySpace keys;
 
     /**
      * What commands need that are not about items.
      *
      * @param info returns the text of INFO for the requested sections
-     * @param itemsOf returns the items of a customer
      */
     public record Services(
             Function<List<String>, String> info,
-            Function<String, CompletableFuture<Set<ItemId>>> itemsOf,
+            KeySpace keys,
+            Listings listings,
             HomeCommands homes,
             SlowLog slowLog) {}
 
     public Commands(Services services) {
+        this.keys = services.keys();
         this.table = new CommandTable(services);
         this.get = Objects.requireNonNull(table.find("get"));
     }
@@ -53,7 +53,15 @@ public final class Commands {
     /** The name under which a request is counted. */
     public String nameOf(byte[][] request) {
         Command command = find(request);
-        return command == null ? UNKNOWN : command.name();
+        if (command != null) {
+            return command.name();
+        }
+        String name = lowerCaseName(request);
+        return MissingCommands.refusal(name).isPresent() ? name : UNKNOWN;
+    }
+
+    private static String lowerCaseName(byte[][] request) {
+        return cut(request[0], MAX_ECHOED).toLowerCase(Locale.ROOT);
     }
 
     /** @param request the command's name and its arguments, at least the name */
@@ -67,19 +75,21 @@ public final class Commands {
             return new Plan.Answer(refusal);
         }
         try {
-            return checked(command.planner().plan(new Arguments(request, session)));
+            return command.planner().plan(new Arguments(request, session, keys));
         } catch (CommandException e) {
             return new Plan.Answer(e.reply());
         }
     }
 
     private static Plan unlisted(byte[][] request, Session session) {
-        String name = new String(request[0], UTF_8).toLowerCase(Locale.ROOT);
+        String name = lowerCaseName(request);
         if (HTTP.contains(name)) {
             return new Plan.Disconnect();
         }
         if (!Transactions.NAMES.contains(name)) {
-            return new Plan.Answer(unknown(request));
+            return new Plan.Answer(MissingCommands.refusal(name)
+                    .map(refusal -> session.user().isEmpty() ? NO_AUTH : refusal)
+                    .orElseGet(() -> unknown(request)));
         }
         return new Plan.Answer(session.user().isEmpty() ? NO_AUTH : Transactions.answer(name, session));
     }
@@ -99,19 +109,6 @@ public final class Commands {
             return NO_PERMISSION;
         }
         return session.isInTransaction() ? Transactions.within(command.name()) : null;
-    }
-
-    private static Plan checked(Plan plan) {
-        try {
-            if (plan instanceof Plan.Read read) {
-                read.keys().forEach(Key::check);
-            } else if (plan instanceof Plan.Write write) {
-                write.changes().forEach(change -> change.key().check());
-            }
-            return plan;
-        } catch (IllegalArgumentException e) {
-            return new Plan.Answer(new Reply.Failure("ERR " + e.getMessage()));
-        }
     }
 
     private @Nullable Command find(byte[][] request) {

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.core.keys.ClientKey;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,9 @@ final class ConnectionCommands {
 
     static Reply select(Arguments arguments, Session session) throws CommandException {
         long database = arguments.integer(1);
-        return database == 0 ? Reply.OK : new Reply.Failure("ERR DB index is out of range");
+        return database >= 0 && database < ClientKey.DATABASES
+                ? session.select((int) database)
+                : new Reply.Failure("ERR DB index is out of range");
     }
 
     static Reply auth(Arguments arguments, Session session) throws CommandException {

@@ -76,12 +76,12 @@ final class Hashes {
                 arguments, put, reply -> !counts && reply instanceof Mutation.Reply.Amount ? Reply.OK : general(reply));
     }
 
-    static Plan hsetnx(Arguments arguments) {
+    static Plan hsetnx(Arguments arguments) throws CommandException {
         Mutation put = new Mutation.HashPut(Map.of(arguments.bytes(2), arguments.bytes(3)), true);
         return Writes.one(arguments, put, Hashes::general);
     }
 
-    static Plan hdel(Arguments arguments) {
+    static Plan hdel(Arguments arguments) throws CommandException {
         Set<Bytes> names = new HashSet<>(arguments.allFrom(2));
         return Writes.one(arguments, new Mutation.HashRemove(names), Hashes::general);
     }

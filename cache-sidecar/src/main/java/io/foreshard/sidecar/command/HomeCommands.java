@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class HomeCommands {
 
+    private final KeySpace keys;
     private final HomeMap map;
     private final Map<PartitionId, Address> addresses;
     private final Spelling spelling;
@@ -55,7 +57,13 @@ public final class HomeCommands {
     }
 
     public HomeCommands(
-            HomeMap map, Map<PartitionId, Address> addresses, Spelling spelling, TableHomes tableHomes, Report report) {
+            KeySpace keys,
+            HomeMap map,
+            Map<PartitionId, Address> addresses,
+            Spelling spelling,
+            TableHomes tableHomes,
+            Report report) {
+        this.keys = keys;
         this.map = map;
         this.addresses = Map.copyOf(addresses);
         this.spelling = spelling;
@@ -81,6 +89,9 @@ public final class HomeCommands {
     }
 
     Plan signUp(Arguments arguments) throws CommandException {
+        if (KeyRules.spelledBy(arguments.bytes(1).array()).isEmpty()) {
+            throw new CommandException("ERR expected customerId:tableGroup");
+        }
         ItemId item = item(arguments);
         return new Plan.Inquiry(() -> signUp(item).thenApply(HomeCommands::pairs));
     }
@@ -126,11 +137,15 @@ public final class HomeCommands {
         return new Plan.Answer(Reply.OK);
     }
 
-    private static ItemId item(Arguments arguments) throws CommandException {
-        try {
-            return arguments.key(1).item();
-        } catch (IllegalArgumentException e) {
-            throw new CommandException("ERR " + e.getMessage());
-        }
+    /** The item that a client's key stands for. */
+    public ItemId itemOf(int database, byte[] key) {
+        return keys.itemOf(database, key);
+    }
+
+    private ItemId item(Arguments arguments) throws CommandException {
+        Key accepted = arguments.key(1);
+        return KeyRules.spelledBy(arguments.bytes(1).array()).isEmpty()
+                ? accepted.item()
+                : itemOf(arguments.session().database(), arguments.bytes(1).array());
     }
 }

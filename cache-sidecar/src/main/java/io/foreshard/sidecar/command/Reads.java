@@ -19,11 +19,11 @@ final class Reads {
         Reply of(ItemCopy copy, long nowMillis);
     }
 
-    static Plan one(Arguments arguments, One answer) {
+    static Plan one(Arguments arguments, One answer) throws CommandException {
         return new Plan.Read(List.of(arguments.key(1)), (copies, now) -> answer.of(copies.get(0), now));
     }
 
-    static Plan get(Arguments arguments) {
+    static Plan get(Arguments arguments) throws CommandException {
         return new Plan.Read(List.of(arguments.key(1)), (copies, now) -> string(copies.get(0), now));
     }
 
@@ -35,7 +35,7 @@ final class Reads {
         return value == null ? Reply.NULL : Replies.WRONG_TYPE;
     }
 
-    static Plan strlen(Arguments arguments) {
+    static Plan strlen(Arguments arguments) throws CommandException {
         return one(arguments, (copy, now) -> {
             Reply string = string(copy, now);
             Bytes bytes = copy.stringAt(now);
@@ -43,13 +43,13 @@ final class Reads {
         });
     }
 
-    static Plan mget(Arguments arguments) {
+    static Plan mget(Arguments arguments) throws CommandException {
         return new Plan.Read(
                 arguments.keysFrom(1),
                 (copies, now) -> Replies.array(copies, copy -> Replies.bulkOrNull(copy.stringAt(now))));
     }
 
-    static Plan exists(Arguments arguments) {
+    static Plan exists(Arguments arguments) throws CommandException {
         return new Plan.Read(
                 arguments.keysFrom(1),
                 (copies, now) -> new Reply.Amount(copies.stream()
@@ -57,14 +57,14 @@ final class Reads {
                         .count()));
     }
 
-    static Plan ttl(Arguments arguments) {
+    static Plan ttl(Arguments arguments) throws CommandException {
         return one(arguments, (copy, now) -> {
             long millis = timeToLive(copy, now);
             return new Reply.Amount(millis < 0 ? millis : (millis + 500) / 1000);
         });
     }
 
-    static Plan pttl(Arguments arguments) {
+    static Plan pttl(Arguments arguments) throws CommandException {
         return one(arguments, (copy, now) -> new Reply.Amount(timeToLive(copy, now)));
     }
 
@@ -76,7 +76,7 @@ final class Reads {
         return copy.expiresAtMillis() == ItemCopy.NEVER ? -1 : copy.timeToLiveMillis(nowMillis);
     }
 
-    static Plan type(Arguments arguments) {
+    static Plan type(Arguments arguments) throws CommandException {
         return one(arguments, (copy, now) -> new Reply.Simple(typeName(copy.valueAt(now))));
     }
 

@@ -1,28 +1,30 @@
 package io.foreshard.sidecar.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
+import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.sidecar.items.Listings;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * SCAN over the items of one customer. They are sorted by a hash of their names and the cursor is the last hash returned, so that any
- * sidecar can continue where another one stopped, although items are written and deleted meanwhile. The connection that got a cursor
- * continues with the same list for a while; everywhere else the customer is listed again. Thread-safe.
+ * SCAN and KEYS. Items are sorted by a hash of their names and the cursor is the last hash returned, so that any sidecar can continue where another one
+ * stopped, although items are written and deleted meanwhile. The connection that got a cursor continues with the same list for a while; everywhere else the
+ * items are listed again. Thread-safe.
  */
 final class Scans {
-
-    private static final String PATTERN = "ERR SCAN lists the items of one customer: expected MATCH customerId:pattern,"
-            + " such as MATCH cust42:*, with no wildcards but * and ? and none before the colon";
 
     /** A page is never smaller: each one may cost a listing of all. */
     private static final int MIN = 1_000;
@@ -35,65 +37,96 @@ final class Scans {
 
     private static final Duration KEPT = Duration.ofSeconds(30);
 
-    private final Function<String, CompletableFuture<Set<ItemId>>> items;
+    private final KeySpace keys;
+    private final Listings listings;
     private final Cache<Place, List<ItemId>> kept = Caffeine.newBuilder()
             .maximumWeight(MAX_KEPT_ITEMS)
             .weigher((Place place, List<ItemId> list) -> list.size())
             .expireAfterWrite(KEPT)
             .build();
 
-    /** @param items what a customer has */
-    Scans(Function<String, CompletableFuture<Set<ItemId>>> items) {
-        this.items = items;
+    Scans(KeySpace keys, Listings listings) {
+        this.keys = keys;
+        this.listings = listings;
     }
 
-    /** Where a connection stands in its list of a customer. Others may have begun later, and must not miss what was there by then. */
-    private record Place(long connection, String customer, long after) {
-
+    /** Where a connection stands in its list. Others may have begun later, and must not miss what was there by then. */
+    private record Place(long connection, String user, int database, String pattern, long after) {
         Place next(long cursor) {
-            return new Place(connection, customer, cursor);
+            return new Place(connection, user, database, pattern, cursor);
         }
     }
 
-    private record Scan(Place place, int count, Predicate<String> wanted) {}
+    Plan keys(Arguments arguments) throws CommandException {
+        Supplier<CompletableFuture<List<ItemId>>> listing =
+                listing(KeyPattern.of(arguments.bytes(1)), arguments.session());
+        return new Plan.Inquiry(() -> listing.get().thenApply(Scans::names));
+    }
 
     Plan scan(Arguments arguments) throws CommandException {
         long after = cursor(arguments.text(1));
-        String pattern = "";
+        Options options = options(arguments, 2);
+        Session session = arguments.session();
+        Supplier<CompletableFuture<List<ItemId>>> listing = listing(options.pattern(), session);
+        Place place = new Place(
+                session.id(),
+                session.user().orElseThrow().name(),
+                session.database(),
+                options.pattern().toString(),
+                after);
+        return new Plan.Inquiry(() -> {
+            List<ItemId> known = kept.asMap().remove(place);
+            return (known == null ? listing.get() : CompletableFuture.completedFuture(known))
+                    .thenApply(all -> page(all, place, options.count()));
+        });
+    }
+
+    /** What follows the cursor of SCAN or HSCAN. */
+    record Options(KeyPattern pattern, int count) {}
+
+    static Options options(Arguments arguments, int start) throws CommandException {
+        KeyPattern pattern = KeyPattern.ALL;
         int count = MIN;
-        for (int i = 2; i < arguments.count(); i += 2) {
+        for (int i = start; i < arguments.count(); i += 2) {
             if (i + 1 == arguments.count()) {
                 throw new CommandException(Arguments.SYNTAX);
             }
             switch (arguments.word(i)) {
-                case "match" -> pattern = arguments.text(i + 1);
+                case "match" -> pattern = KeyPattern.of(arguments.bytes(i + 1));
                 case "count" -> count = count(arguments.integer(i + 1));
-                case "type" -> throw new CommandException("ERR SCAN with TYPE is not supported; ask TYPE for each key");
+                case "type" ->
+                    throw CommandException.unsupported("SCAN with TYPE is not supported; ask TYPE for each key");
                 default -> throw new CommandException(Arguments.SYNTAX);
             }
         }
-        String customer = customer(pattern);
-        Glob glob = new Glob(pattern);
-        User user = arguments.session().user().orElseThrow();
-        if (!user.mayReadSomeOf(customer)) {
-            return new Plan.Answer(reply(0, List.of()));
+        return new Options(pattern, count);
+    }
+
+    /** Lists the items whose keys match and may be seen by the user, in the order of their positions. */
+    private Supplier<CompletableFuture<List<ItemId>>> listing(KeyPattern pattern, Session session)
+            throws CommandException {
+        User user = session.user().orElseThrow();
+        int database = session.database();
+        Optional<Set<String>> customers = keys.customersOf(pattern.prefix());
+        if (!user.mayReadSomeWith(new String(pattern.prefix(), UTF_8))) {
+            return () -> CompletableFuture.completedFuture(List.of());
         }
-        Place place = new Place(arguments.session().id(), customer, after);
-        Scan scan = new Scan(place, count, key -> glob.matches(key) && user.mayRead(key));
-        return new Plan.Inquiry(() -> list(place).thenApply(all -> page(all, scan)));
+        Predicate<ItemId> wanted = item -> {
+            ClientKey key = ClientKey.of(item);
+            return key.database() == database
+                    && pattern.matches(key.name())
+                    && keys.reaches(key, item)
+                    && user.mayAccess(nameOf(item).array(), false);
+        };
+        return () -> customers
+                .map(known -> listings.itemsOf(known, wanted))
+                .orElseGet(() -> listings.search(wanted))
+                .thenApply(all -> all.stream()
+                        .sorted(Comparator.comparingLong(Scans::position))
+                        .toList());
     }
 
-    private CompletableFuture<List<ItemId>> list(Place place) {
-        List<ItemId> known = kept.asMap().remove(place);
-        return known != null
-                ? CompletableFuture.completedFuture(known)
-                : items.apply(place.customer())
-                        .thenApply(all -> all.stream()
-                                .sorted(Comparator.comparingLong(Scans::position))
-                                .toList());
-    }
-
-    private static long cursor(String text) throws CommandException {
+    static long cursor(String text) throws CommandException {
         if (!text.matches("\\d{1,18}")) {
             throw new CommandException("ERR invalid cursor");
         }
@@ -107,34 +140,14 @@ final class Scans {
         return (int) Math.min(Math.max(requested, MIN), Integer.MAX_VALUE);
     }
 
-    /** The text before the first colon, if it is one customer and no pattern. */
-    private static String customer(String pattern) throws CommandException {
-        StringBuilder customer = new StringBuilder();
-        int at = 0;
-        while (at < pattern.length() && pattern.charAt(at) != ':') {
-            if ("*?[".indexOf(pattern.charAt(at)) >= 0) {
-                throw new CommandException(PATTERN);
-            }
-            at += pattern.charAt(at) == '\\' && at + 1 < pattern.length() ? 1 : 0;
-            customer.append(pattern.charAt(at++));
-        }
-        boolean classes = pattern.replace("\\[", "").indexOf('[') >= 0;
-        if (customer.isEmpty() || at == pattern.length() || classes || pattern.length() > ItemId.MAX_BYTES) {
-            throw new CommandException(PATTERN);
-        }
-        return customer.toString();
-    }
-
     /**
      * Keys of the same hash stay together, so a page may be longer by them. What the user may not see counts for nothing, so that
      * no cursor depends on it.
      */
-    private Reply page(List<ItemId> all, Scan scan) {
-        List<ItemId> rest = all.stream()
-                .filter(item ->
-                        position(item) > scan.place().after() && scan.wanted().test(item.key()))
-                .toList();
-        int end = Math.min(scan.count(), rest.size());
+    private Reply page(List<ItemId> all, Place place, int count) {
+        List<ItemId> rest =
+                all.stream().filter(item -> position(item) > place.after()).toList();
+        int end = Math.min(count, rest.size());
         while (end > 0 && end < rest.size() && position(rest.get(end)) == position(rest.get(end - 1))) {
             end++;
         }
@@ -142,13 +155,22 @@ final class Scans {
             return reply(0, rest);
         }
         long next = position(rest.get(end - 1));
-        kept.put(scan.place().next(next), all);
+        kept.put(place.next(next), all);
         return reply(next, rest.subList(0, end));
     }
 
     private static Reply reply(long cursor, List<ItemId> page) {
-        Reply keys = Replies.array(page, item -> Reply.Bulk.of(item.key()));
-        return new Reply.Array(List.of(Reply.Bulk.of(Long.toString(cursor)), keys));
+        return new Reply.Array(List.of(Reply.Bulk.of(Long.toString(cursor)), names(page)));
+    }
+
+    private static Reply names(List<ItemId> items) {
+        return Replies.array(items, item -> new Reply.Bulk(nameOf(item)));
+    }
+
+    /** A key that was too long to keep is listed under the identity of its item, which commands accept in its place. */
+    private static Bytes nameOf(ItemId item) {
+        ClientKey key = ClientKey.of(item);
+        return key.complete() ? key.name() : Bytes.utf8(item.key());
     }
 
     private static long position(ItemId item) {

@@ -23,6 +23,7 @@ public final class Session {
     private boolean everything;
     private boolean transaction;
     private int protocol = 2;
+    private int database;
 
     /** @param id unique in the process */
     public Session(long id, String remoteAddress, Users users) {
@@ -40,6 +41,7 @@ public final class Session {
         transaction = false;
         name = "";
         protocol = 2;
+        database = 0;
         users.anonymous().ifPresent(this::become);
         return new Reply.Simple("RESET");
     }
@@ -77,6 +79,15 @@ public final class Session {
     /** 2 or 3. */
     public int protocol() {
         return protocol;
+    }
+
+    int database() {
+        return database;
+    }
+
+    Reply select(int wanted) {
+        database = wanted;
+        return Reply.OK;
     }
 
     long id() {
@@ -143,7 +154,7 @@ public final class Session {
     /** One line of CLIENT LIST. */
     String describe() {
         User known = user;
-        return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=N db=0 user="
+        return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=N db=" + database + " user="
                 + (known == null ? "" : known.name()) + " resp=" + protocol + " mode="
                 + (strict ? "strict" : "bounded");
     }

@@ -15,7 +15,7 @@ final class Transactions {
 
     private static final String WHY = "transactions are not supported: their items may live in different regions."
             + " Every command is atomic by itself";
-    private static final Reply REFUSED = new Reply.Failure("ERR " + WHY);
+    private static final Reply REFUSED = CommandException.unsupported(WHY).reply();
     private static final Reply ABORTED = new Reply.Failure("EXECABORT Nothing was done, since " + WHY);
 
     private Transactions() {}

@@ -1,8 +1,13 @@
 package io.foreshard.sidecar.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.foreshard.core.Glob;
+import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyRules;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A user, and the keys it may access. Immutable.
@@ -47,17 +52,26 @@ record User(String name, boolean strict, List<Keys> keys) {
         return keys.stream().anyMatch(known -> !known.readOnly() && known.glob().matchesAll());
     }
 
-    boolean mayRead(String key) {
+    /** A key that spells the identity of an encoded item reaches the data of another key, so the user needs the right to both. */
+    boolean mayAccess(byte[] key, boolean writes) {
+        byte[] reached = KeyRules.spelledBy(key)
+                .map(item -> ClientKey.of(item).name().array())
+                .orElse(key);
+        return Stream.of(key, reached)
+                .map(name -> new String(name, UTF_8))
+                .allMatch(writes ? this::mayWrite : this::mayRead);
+    }
+
+    private boolean mayRead(String key) {
         return keys.stream().anyMatch(known -> known.glob().matches(key));
     }
 
-    /** Whether it may read any key that a customer can have. */
-    boolean mayReadSomeOf(String customerId) {
-        String beginning = customerId + ":";
+    /** Whether it may read any key that starts like this. */
+    boolean mayReadSomeWith(String beginning) {
         return keys.stream().anyMatch(known -> known.matchesSomeWith(beginning));
     }
 
-    boolean mayWrite(String key) {
+    private boolean mayWrite(String key) {
         return keys.stream().anyMatch(known -> !known.readOnly() && known.glob().matches(key));
     }
 }

@@ -17,12 +17,13 @@ final class Writes {
     private Writes() {}
 
     /** A change of the first key, and the reply to what its home answers. */
-    static Plan one(Arguments arguments, Mutation mutation, Function<Mutation.Reply, Reply> answer) {
+    static Plan one(Arguments arguments, Mutation mutation, Function<Mutation.Reply, Reply> answer)
+            throws CommandException {
         return new Plan.Write(
                 List.of(new WritePath.Change(arguments.key(1), mutation)), replies -> answer.apply(replies.get(0)));
     }
 
-    static Plan one(Arguments arguments, Mutation mutation, Reply done, Reply notPerformed) {
+    static Plan one(Arguments arguments, Mutation mutation, Reply done, Reply notPerformed) throws CommandException {
         return one(arguments, mutation, reply -> Replies.of(reply, done, notPerformed));
     }
 
@@ -42,7 +43,7 @@ final class Writes {
         return one(arguments, put(arguments, 3, expiry, Condition.ALWAYS), Reply.OK, Reply.NULL);
     }
 
-    static Plan setnx(Arguments arguments) {
+    static Plan setnx(Arguments arguments) throws CommandException {
         Mutation put = put(arguments, 2, new Expiry.Never(), Condition.IF_ABSENT);
         return one(arguments, put, Reply.ONE, Reply.ZERO);
     }
@@ -59,7 +60,7 @@ final class Writes {
         return new Plan.Write(changes, replies -> firstFailureOr(replies, Reply.OK));
     }
 
-    static Plan delete(Arguments arguments) {
+    static Plan delete(Arguments arguments) throws CommandException {
         List<WritePath.Change> changes = new ArrayList<>();
         for (Key key : arguments.keysFrom(1)) {
             changes.add(new WritePath.Change(key, new Mutation.Delete(false)));
@@ -81,7 +82,7 @@ final class Writes {
         return otherwise;
     }
 
-    static Plan getdel(Arguments arguments) {
+    static Plan getdel(Arguments arguments) throws CommandException {
         return one(arguments, new Mutation.Delete(true), Reply.NULL, Reply.NULL);
     }
 
@@ -91,18 +92,19 @@ final class Writes {
             return Reads.get(arguments);
         }
         SetOptions options = new SetOptions(arguments, 2, SetOptions.OF_GETEX);
+        Expiry expiry;
         try {
-            Mutation change = new Mutation.Expire(options.expiry(), true);
-            return one(arguments, change, Reply.NULL, Reply.NULL);
+            expiry = options.expiry();
         } catch (CommandException e) {
             return Reads.one(arguments, (copy, now) -> {
                 Reply string = Reads.string(copy, now);
                 return string instanceof Reply.Bulk ? e.reply() : string;
             });
         }
+        return one(arguments, new Mutation.Expire(expiry, true), Reply.NULL, Reply.NULL);
     }
 
-    static Plan add(Arguments arguments, long delta) {
+    static Plan add(Arguments arguments, long delta) throws CommandException {
         return one(arguments, new Mutation.Add(delta), Reply.OK, Reply.NULL);
     }
 
@@ -114,7 +116,7 @@ final class Writes {
         return add(arguments, -amount);
     }
 
-    static Plan append(Arguments arguments) {
+    static Plan append(Arguments arguments) throws CommandException {
         return one(arguments, new Mutation.Append(arguments.bytes(2)), Reply.OK, Reply.NULL);
     }
 
@@ -124,7 +126,7 @@ final class Writes {
         return one(arguments, change, Reply.ONE, Reply.ZERO);
     }
 
-    static Plan persist(Arguments arguments) {
+    static Plan persist(Arguments arguments) throws CommandException {
         return one(arguments, new Mutation.Expire(new Expiry.Never(), false), Reply.ONE, Reply.ZERO);
     }
 }

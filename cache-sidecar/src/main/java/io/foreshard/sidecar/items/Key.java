@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as the client wrote it, with a hash that is seeded per process, so that nobody can choose keys that collide. It is parsed into the
- * identity of an item only when that is needed. Immutable; thread-safe.
+ * The identity of an item as bytes, with a hash that is seeded per process, so that nobody can choose keys that collide. Most keys of clients are such an
+ * identity already, and are parsed only when that is needed. Immutable; thread-safe.
  */
 public final class Key {
 
@@ -19,11 +19,17 @@ public final class Key {
 
     private final byte[] bytes;
     private final long hash;
+    private final boolean strict;
     private volatile @Nullable ItemId item;
 
     /** Wraps without copying. */
     public Key(byte[] bytes) {
+        this(bytes, false);
+    }
+
+    private Key(byte[] bytes, boolean strict) {
         this.bytes = bytes;
+        this.strict = strict;
         long h = SEED;
         for (byte b : bytes) {
             h = (h ^ (b & 0xff)) * MULTIPLIER;
@@ -33,7 +39,12 @@ public final class Key {
     }
 
     public static Key of(ItemId item) {
-        Key key = new Key(item.key().getBytes(UTF_8));
+        return of(item, false);
+    }
+
+    /** @param strict see {@link #isStrict} */
+    public static Key of(ItemId item, boolean strict) {
+        Key key = new Key(item.key().getBytes(UTF_8), strict);
         key.item = item;
         return key;
     }
@@ -58,21 +69,9 @@ public final class Key {
         return known;
     }
 
-    /**
-     * Does nothing if the key is the identity of an item; for most this is known without parsing it.
-     *
-     * @throws IllegalArgumentException saying what is wrong
-     */
-    public void check() {
-        int colon = colon();
-        int all = 0;
-        for (byte b : bytes) {
-            all |= b;
-        }
-        boolean ascii = all >= 0;
-        if (!ascii || colon == 0 || colon >= bytes.length - 1 || bytes.length > ItemId.MAX_BYTES) {
-            ItemId unused = item();
-        }
+    /** Whether a client's read of it must go to the home, whatever its connection has chosen. This is no part of its identity. */
+    public boolean isStrict() {
+        return strict;
     }
 
     private int colon() {

@@ -8,6 +8,7 @@ import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,87 +18,162 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists a customer's items. They may live in several partitions, so every partition is asked, by a few threads of their own: a listing
- * must not delay reads. Thread-safe; nothing blocks the caller; results fail with
+ * Lists items. They may live in any partition, so every partition is asked, by a few threads of their own: a listing must not delay reads. Every item that
+ * exists throughout a listing is in it; one that is written or deleted meanwhile may or may not be. Thread-safe; nothing blocks the caller; results fail with
  * {@link HomeException}.
  */
 public final class Listings implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listings.class);
 
-    /** Of one customer; those of a larger one cannot be listed. */
+    /** Of one customer in one partition; those of a larger one cannot be listed. */
     private static final int MAX_ITEMS = 100_000;
+
+    /** A search through all customers looks at so many records of a partition at most, those of deleted keys included. */
+    private static final int MAX_SEARCHED = 200_000;
+
+    /** Of one partition in such a search. Each match is read at its home, since the partition also lists what has expired. */
+    private static final int MAX_MATCHES = 10_000;
 
     private static final int THREADS = 4;
     private static final int QUEUED = 1_000;
     private static final int PAGE = 5_000;
+    private static final int READS_AT_ONCE = 200;
 
     /** Of the roles under which a store lists an item, those of one that does not own it, or not any more. */
     private static final Set<Role> COPIES = Set.of(Role.SHADOW, Role.RELEASED);
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
-    private final Predicate<PartitionId> isDown;
+    private final Homes homes;
+    private final Set<String> tableGroups;
     private final ExecutorService threads = DaemonThreads.boundedPool("listing", THREADS, QUEUED);
 
-    /** @param isDown whether a partition is known not to answer: then it is not waited for */
-    public Listings(Map<PartitionId, ? extends PartitionStore> stores, Predicate<PartitionId> isDown) {
+    /** @param tableGroups whose rows are items too, but no keys */
+    public Listings(Map<PartitionId, ? extends PartitionStore> stores, Homes homes, Set<String> tableGroups) {
         this.stores = stores;
-        this.isDown = isDown;
+        this.homes = homes;
+        this.tableGroups = Set.copyOf(tableGroups);
     }
 
-    /** Every item that exists throughout is there, once; one that is written, deleted or moved meanwhile may or may not be. */
-    public CompletableFuture<Set<ItemId>> itemsOf(String customerId) {
-        List<CompletableFuture<List<ItemId>>> parts =
-                stores.values().stream().map(store -> ask(store, customerId)).toList();
+    /** The wanted items of some customers. */
+    public CompletableFuture<Set<ItemId>> itemsOf(Set<String> customers, Predicate<ItemId> wanted) {
+        return askAll(
+                store -> customers.stream()
+                        .flatMap(customer -> list(store, customer).stream())
+                        .filter(listed -> wanted.test(listed.item()))
+                        .toList(),
+                listed -> !COPIES.contains(listed.role()));
+    }
+
+    /** The wanted items of all customers, if the partitions are small enough for that. */
+    public CompletableFuture<Set<ItemId>> search(Predicate<ItemId> wanted) {
+        return askAll(
+                store -> search(store, item -> !tableGroups.contains(item.itemId()) && wanted.test(item)),
+                listed -> false);
+    }
+
+    /**
+     * An item that moves between two answers may be listed as a copy by both partitions, so what is not certain to exist is looked up at its home.
+     *
+     * @param isCertain whether an entry proves that its item exists
+     */
+    private CompletableFuture<Set<ItemId>> askAll(
+            Function<PartitionStore, List<Listed>> question, Predicate<Listed> isCertain) {
+        List<CompletableFuture<List<Listed>>> parts =
+                stores.values().stream().map(store -> ask(store, question)).toList();
         return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-                .thenApply(done -> {
-                    Set<ItemId> all = new TreeSet<>();
-                    parts.forEach(part -> all.addAll(part.join()));
-                    return all;
+                .thenCompose(done -> {
+                    Set<ItemId> found = new TreeSet<>();
+                    Set<ItemId> doubtful = new TreeSet<>();
+                    parts.forEach(part -> part.join()
+                            .forEach(listed -> (isCertain.test(listed) ? found : doubtful).add(listed.item())));
+                    return addExisting(
+                            doubtful.stream()
+                                    .filter(item -> !found.contains(item))
+                                    .map(Key::of)
+                                    .toList(),
+                            0,
+                            found);
                 });
     }
 
-    private CompletableFuture<List<ItemId>> ask(PartitionStore store, String customerId) {
-        if (isDown.test(store.id())) {
+    private CompletableFuture<Set<ItemId>> addExisting(List<Key> doubtful, int from, Set<ItemId> found) {
+        if (from >= doubtful.size()) {
+            return CompletableFuture.completedFuture(found);
+        }
+        List<CompletableFuture<ItemCopy>> reads =
+                homes.read(doubtful.subList(from, Math.min(doubtful.size(), from + READS_AT_ONCE)));
+        return CompletableFuture.allOf(reads.toArray(new CompletableFuture<?>[0]))
+                .thenCompose(done -> {
+                    reads.stream()
+                            .map(CompletableFuture::join)
+                            .filter(copy -> copy.value() != null)
+                            .forEach(copy -> found.add(copy.key().item()));
+                    return addExisting(doubtful, from + READS_AT_ONCE, found);
+                });
+    }
+
+    private CompletableFuture<List<Listed>> ask(PartitionStore store, Function<PartitionStore, List<Listed>> question) {
+        if (homes.isDown(store.id())) {
             return CompletableFuture.failedFuture(unavailable(store, "it has not answered recently"));
         }
         try {
-            return CompletableFuture.supplyAsync(() -> list(store, customerId), threads);
+            return CompletableFuture.supplyAsync(() -> answer(store, question), threads);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new HomeException(
                     Routing.Reason.OVERLOADED, "OVERLOADED " + QUEUED + " listings are waiting already; try again"));
         }
     }
 
-    private static List<ItemId> list(PartitionStore store, String customerId) {
-        List<ItemId> items = new ArrayList<>();
-        Optional<String> after = Optional.empty();
+    private static List<Listed> answer(PartitionStore store, Function<PartitionStore, List<Listed>> question) {
         try {
-            while (true) {
-                List<Listed> page = store.list(customerId, after, PAGE);
-                page.stream()
-                        .filter(listed -> !COPIES.contains(listed.role()))
-                        .forEach(listed -> items.add(listed.item()));
-                if (page.size() < PAGE) {
-                    return items;
-                }
-                if (items.size() > MAX_ITEMS) {
-                    throw new HomeException(
-                            Routing.Reason.BROKEN,
-                            "ERR customer '" + customerId + "' has more than " + MAX_ITEMS
-                                    + " items: too many to list");
-                }
-                after = Optional.of(page.get(PAGE - 1).item().itemId());
-            }
+            return question.apply(store);
         } catch (StoreException e) {
             LOG.warn("partition '{}' failed to list items: {}", store.id(), e.getMessage());
             throw unavailable(store, "see the sidecar's log");
         }
+    }
+
+    private static List<Listed> list(PartitionStore store, String customerId) {
+        List<Listed> items = new ArrayList<>();
+        Optional<String> after = Optional.empty();
+        while (items.size() <= MAX_ITEMS) {
+            List<Listed> page = store.list(customerId, after, PAGE);
+            items.addAll(page);
+            if (page.size() < PAGE) {
+                return items;
+            }
+            after = Optional.of(page.get(PAGE - 1).item().itemId());
+        }
+        throw tooMany("a customer with more than " + MAX_ITEMS + " items cannot be listed");
+    }
+
+    private static List<Listed> search(PartitionStore store, Predicate<ItemId> wanted) {
+        List<Listed> matches = new ArrayList<>();
+        String cursor = PartitionStore.ItemPage.START;
+        for (int searched = 0; searched < MAX_SEARCHED; searched += PAGE) {
+            PartitionStore.ItemPage page = store.listAll(cursor, PAGE);
+            page.items().stream().filter(listed -> wanted.test(listed.item())).forEach(matches::add);
+            if (matches.size() > MAX_MATCHES) {
+                break;
+            }
+            if (page.isLast()) {
+                return matches;
+            }
+            cursor = page.next();
+        }
+        throw tooMany("a pattern that names no customer is limited to " + MAX_SEARCHED + " records and " + MAX_MATCHES
+                + " matches per partition; name a customer, as in cust42:*");
+    }
+
+    private static HomeException tooMany(String why) {
+        return new HomeException(Routing.Reason.BROKEN, Reply.Failure.UNSUPPORTED + why);
     }
 
     private static HomeException unavailable(PartitionStore store, String why) {

@@ -74,13 +74,15 @@ public final class ReadPath {
         listener = missListener;
     }
 
-    /** One result for each key, in their order; a key may occur twice. */
+    /** One result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */
     public List<Lookup> read(List<Key> keys, boolean strict) {
         List<Lookup> lookups = new ArrayList<>(keys.size());
+        boolean anyStrict = strict;
         for (Key key : keys) {
             lookups.add(new Lookup(key, local.token(key), 0));
+            anyStrict |= key.isStrict();
         }
-        if (strict) {
+        if (anyStrict) {
             keys.forEach(shadows::demanded);
             askHomes(lookups);
         } else {

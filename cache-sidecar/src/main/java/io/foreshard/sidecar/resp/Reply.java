@@ -31,6 +31,15 @@ public sealed interface Reply {
 
     /** An error; line breaks in it become spaces, since they would end it. */
     record Failure(String text) implements Reply {
+
+        /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
+        public static final String UNSUPPORTED = "UNSUPPORTED ";
+
+        /** Whether the sidecar refuses what Redis would do. */
+        public boolean isRefusal() {
+            return text.startsWith(UNSUPPORTED);
+        }
+
         @Override
         public void write(ByteBuf out, int protocol) {
             line(out, '-', text.replace('\r', ' ').replace('\n', ' '));

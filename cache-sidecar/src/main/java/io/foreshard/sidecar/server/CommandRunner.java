@@ -2,6 +2,7 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.items.CrowdedCustomers;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.ReadPath;
@@ -30,6 +31,7 @@ public final class CommandRunner {
     private final RequestLog log;
     private final InstantSource clock;
     private final long maxReplyBytes;
+    private final CrowdedCustomers crowded = new CrowdedCustomers();
 
     public CommandRunner(ReadPath reads, WritePath writes, RequestLog log, InstantSource clock, long maxReplyBytes) {
         this.reads = reads;
@@ -119,6 +121,7 @@ public final class CommandRunner {
         long bytes = mutation instanceof Mutation.Put put ? put.value().size() : 0;
         Tier tier = writes.homes().tierOf(written.home().partition());
         log.written(written.key(), tier, bytes, nanos);
+        crowded.note(written);
     }
 
     private static CompletableFuture<?> all(List<? extends CompletableFuture<?>> results) {

@@ -81,6 +81,9 @@ final class Outbox {
             log.read(hit.copy(), hit.tier(), nanos);
         }
         log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
+        if (slot.reply instanceof Reply.Failure failure && failure.isRefusal()) {
+            log.refused(slot.command, failure.text());
+        }
         put(slot, nowNanos);
     }
 

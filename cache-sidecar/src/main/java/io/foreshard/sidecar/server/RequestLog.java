@@ -32,6 +32,13 @@ public interface RequestLog {
     /** An application has accessed an item at its home without this sidecar, and says so. */
     default void reported(Key key, boolean write, Tier tier, long micros) {}
 
+    /**
+     * A command that Redis would have executed was refused.
+     *
+     * @param refusal one of a bounded set of texts
+     */
+    default void refused(String command, String refusal) {}
+
     /** One command was answered, not by {@link #hits}. */
     default void command(String name, long nanos, boolean failed) {}
 }

@@ -1,6 +1,7 @@
 package io.foreshard.configuration;
 
 import io.foreshard.core.Setting;
+import io.foreshard.core.keys.KeyRule;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,30 @@ public record SidecarSettings(
                         "Consistency of reads on a new connection: bounded (from the cache, at most sidecar.stalenessBound old)"
                                 + " or strict (linearizable)")
         Mode defaultMode,
+
+        @Setting(
+                value = "",
+                text =
+                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and reads are strict unless the word bounded follows")
+        List<KeyRule> keyRules,
+
+        @Setting(
+                value = "",
+                text =
+                        "Confirms a change of sidecar.keyRules that hides stored keys; the sidecar's refusal to start names the value")
+        String abandonKeysFor,
+
+        @Setting(
+                value = "false",
+                text = "Accepts MULTI with unconditional writes to several keys, which is atomic per key only")
+        boolean multiAsBatch,
+
+        @Setting(
+                value = "5000",
+                range = "0..1000000",
+                text =
+                        "Records per second that are checked for expired values in each partition; 0 keeps expired values")
+        int expirySweepPerSecond,
 
         RespLimits limits,
         SlowLog slowLog,
@@ -79,7 +104,12 @@ public record SidecarSettings(
             @Setting(
                     value = "*",
                     text = "Patterns of the keys that this user may access; with %R~ in front, for reading only")
-            List<String> keyPatterns)
+            List<String> keyPatterns,
+
+            @Setting(
+                    value = "false",
+                    text = "Whether this user may run Lua scripts; grant it only to code that you trust")
+            boolean scripts)
             implements Serializable {
 
         public User {
@@ -140,6 +170,7 @@ public record SidecarSettings(
 
     public SidecarSettings {
         users = Map.copyOf(users);
+        keyRules = List.copyOf(keyRules);
     }
 
     /** The consistency of a user's reads. */

@@ -2,6 +2,7 @@ package io.foreshard.configuration;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.keys.KeyRule;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -65,15 +66,24 @@ record ValueType(String name, String expected, boolean list, Function<String, ?>
             Map.entry(Endpoint.class, scalar("host:port", "host:port", Endpoint::parse)));
 
     private static final Map<Type, ValueType> LISTS = Map.of(
-            Endpoint.class, new ValueType("list of host:port", "a list of host:port", true, Endpoint::parse),
+            Endpoint.class,
+            new ValueType("list of host:port", "a list of host:port", true, Endpoint::parse),
             GroupedTable.class,
-                    new ValueType(
-                            "list of tables",
-                            "a list of tables such as orders, customers(id) or {table: order_lines, through: orders}",
-                            true,
-                            GroupedTable::parse),
-            Region.class, new ValueType("list of regions", "a list of region names", true, Region::new),
-            String.class, new ValueType("list of text", "a list of text", true, text -> text));
+            new ValueType(
+                    "list of tables",
+                    "a list of tables such as orders, customers(id) or {table: order_lines, through: orders}",
+                    true,
+                    GroupedTable::parse),
+            KeyRule.class,
+            new ValueType(
+                    "list of key rules",
+                    "a list of patterns with {customer} once, such as \"sess:{customer}\" or \"user:{customer}:* bounded\"",
+                    true,
+                    KeyRule::parse),
+            Region.class,
+            new ValueType("list of regions", "a list of region names", true, Region::new),
+            String.class,
+            new ValueType("list of text", "a list of text", true, text -> text));
 
     /** The type of an option that a component of this type holds; empty for a section. */
     static Optional<ValueType> of(Type type) {

@@ -82,6 +82,14 @@ record Keys(String prefix) {
         return prefix + "/policy/";
     }
 
+    String keyRules() {
+        return prefix + "/key-rules";
+    }
+
+    String sidecars() {
+        return prefix + "/sidecar/";
+    }
+
     String records() {
         return prefix + "/mig/";
     }

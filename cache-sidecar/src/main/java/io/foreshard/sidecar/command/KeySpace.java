@@ -1,0 +1,61 @@
+package io.foreshard.sidecar.command;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyRules;
+import io.foreshard.sidecar.items.Key;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Turns the keys of clients into those of items. Thread-safe. */
+public final class KeySpace {
+
+    private final KeyRules rules;
+    private final Set<String> tableGroups;
+    private final BooleanSupplier agreed;
+
+    /** @param agreed whether the other sidecars use the same rules; no key is accepted while they do not */
+    public KeySpace(KeyRules rules, Set<String> tableGroups, BooleanSupplier agreed) {
+        this.rules = rules;
+        this.tableGroups = Set.copyOf(tableGroups);
+        this.agreed = agreed;
+    }
+
+    Key key(int database, byte[] name) throws CommandException {
+        requireAgreement();
+        if (name.length > KeyRules.MAX_KEY_BYTES) {
+            throw CommandException.unsupported("a key may have at most " + KeyRules.MAX_KEY_BYTES + " bytes");
+        }
+        if (rules.isPlain(database, name)) {
+            return new Key(name);
+        }
+        KeyRules.Mapped mapped = rules.map(database, name);
+        return Key.of(mapped.item(), mapped.strict());
+    }
+
+    /** The item whose home an application asks for. The rows of a table group keep their identity under all rules. */
+    ItemId itemOf(int database, byte[] name) {
+        return KeyRules.spelledBy(name)
+                .filter(item -> tableGroups.contains(item.itemId()))
+                .orElseGet(() -> rules.map(database, name).item());
+    }
+
+    /** See {@link KeyRules#customersOf}. */
+    Optional<Set<String>> customersOf(byte[] prefix) throws CommandException {
+        requireAgreement();
+        return rules.customersOf(prefix);
+    }
+
+    /** Whether its key leads to this item. It does not if the item was given up when the rules changed. */
+    boolean reaches(ClientKey key, ItemId item) {
+        return !key.complete() || itemOf(key.database(), key.name().array()).equals(item);
+    }
+
+    private void requireAgreement() throws CommandException {
+        if (!agreed.getAsBoolean()) {
+            throw new CommandException(
+                    "UNAVAILABLE sidecar.keyRules of this sidecar differs from that of the others; see its log");
+        }
+    }
+}

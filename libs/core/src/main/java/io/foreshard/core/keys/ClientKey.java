@@ -1,0 +1,128 @@
+package io.foreshard.core.keys;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Bytes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A key as a client knows it, and its encoding in the id of an item. Immutable.
+ *
+ * <p>A key that is not itself the identity of its item is kept in the item's id as {@code #key#DATABASE#KEY}, with percent signs, control characters and broken
+ * UTF-8 escaped. Two keys therefore never share an item, and a listing can return them. If that is too long, the id holds the key's beginning, two percent signs
+ * and a digest. This format is part of the stored data and must not change.
+ *
+ * @param name all of the key, or its beginning if it is not complete
+ * @param complete false if the item holds only a digest of the rest
+ */
+public record ClientKey(int database, Bytes name, boolean complete) {
+
+    /** The number of databases that a connection can select. */
+    public static final int DATABASES = 16;
+
+    static final String MARKER = "#key#";
+
+    private static final Pattern ENCODED =
+            Pattern.compile(MARKER + "(\\d|1[0-5])#((?:[^%]|%[0-9A-F]{2})*+)(%%[0-9a-f]{64})?");
+    private static final int MAX_CUSTOMER_BYTES = 128;
+
+    /** The bytes that are kept of a long key or customer. Escaping makes them three times as many at worst. */
+    private static final int KEY_BEGINNING = 100;
+
+    private static final int CUSTOMER_BEGINNING = 30;
+
+    /** The key under which clients know an item. */
+    public static ClientKey of(ItemId item) {
+        return decode(item).orElseGet(() -> new ClientKey(0, Bytes.utf8(item.key()), true));
+    }
+
+    /** Empty if the item's id holds no encoded key. */
+    static Optional<ClientKey> decode(ItemId item) {
+        if (!item.itemId().startsWith(MARKER)) {
+            return Optional.empty();
+        }
+        Matcher parts = ENCODED.matcher(item.itemId());
+        return parts.matches()
+                ? Optional.of(new ClientKey(
+                        Integer.parseInt(parts.group(1)), unescape(parts.group(2)), parts.group(3) == null))
+                : Optional.empty();
+    }
+
+    static ItemId encode(String customerId, int database, byte[] key) {
+        String head = MARKER + database + "#";
+        if (key.length <= ItemId.MAX_BYTES) {
+            String whole = head + escape(key, '%');
+            if (ItemId.violation(customerId, whole).isEmpty()) {
+                return new ItemId(customerId, whole);
+            }
+        }
+        return new ItemId(customerId, head + escape(beginning(key, KEY_BEGINNING), '%') + "%%" + digest(key));
+    }
+
+    /** The id of the customer that these bytes name. Two customers that get the same id share their home, and nothing else. */
+    static String customerId(byte[] customer) {
+        if (customer.length == 0) {
+            return "%";
+        }
+        String whole = escape(beginning(customer, MAX_CUSTOMER_BYTES + 1), ':');
+        return whole.getBytes(UTF_8).length <= MAX_CUSTOMER_BYTES
+                ? whole
+                : escape(beginning(customer, CUSTOMER_BEGINNING), ':') + "~"
+                        + digest(customer).substring(0, 32);
+    }
+
+    /** Empty if the bytes are not UTF-8. */
+    static Optional<String> text(byte[] bytes) {
+        String text = new String(bytes, UTF_8);
+        return text.indexOf('\ufffd') < 0 || Arrays.equals(text.getBytes(UTF_8), bytes)
+                ? Optional.of(text)
+                : Optional.empty();
+    }
+
+    private static byte[] beginning(byte[] bytes, int length) {
+        return Arrays.copyOf(bytes, Math.min(bytes.length, length));
+    }
+
+    private static String escape(byte[] bytes, char reserved) {
+        Optional<String> text = text(bytes);
+        StringBuilder escaped = new StringBuilder();
+        for (char c : text.orElseGet(() -> new String(bytes, ISO_8859_1)).toCharArray()) {
+            if (c == reserved || c < ' ' || c == 0x7f || (c > 0x7f && text.isEmpty())) {
+                escaped.append('%').append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
+            } else {
+                escaped.append(c);
+            }
+        }
+        return escaped.toString();
+    }
+
+    private static Bytes unescape(String escaped) {
+        byte[] bytes = escaped.getBytes(UTF_8);
+        int length = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            byte next = bytes[at];
+            if (next == '%') {
+                next = (byte) (HexFormat.fromHexDigit(bytes[at + 1]) << 4 | HexFormat.fromHexDigit(bytes[at + 2]));
+                at += 2;
+            }
+            bytes[length++] = next;
+        }
+        return Bytes.wrap(Arrays.copyOf(bytes, length));
+    }
+
+    static String digest(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.foreshard.core.keys;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Bytes;
+import java.io.Serializable;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pattern that says which part of a key is its customer, such as {@code user:{customer}:*}, and how such keys are read. Immutable.
+ *
+ * <p>{@code *} stands for any text. {@code {customer}} takes everything up to the character that follows it in the pattern. If the pattern ends there or
+ * continues with {@code *}, it takes everything up to the next colon. All other characters stand for themselves.
+ */
+public final class KeyRule implements Serializable {
+
+    private static final long serialVersionUID = 1L;
+    private static final String PLACEHOLDER = "{customer}";
+    private static final int MAX_LENGTH = 256;
+    private static final int ANY_TEXT = -1;
+    private static final int CUSTOMER = -2;
+
+    private final String pattern;
+    private final boolean strict;
+
+    /** The bytes of the pattern, with a token for each wildcard. */
+    private final int[] tokens;
+
+    /** The byte before which the customer ends. */
+    private final int stop;
+
+    private KeyRule(String pattern, boolean strict) {
+        int at = pattern.indexOf(PLACEHOLDER);
+        if (at < 0 || at != pattern.lastIndexOf(PLACEHOLDER) || pattern.length() > MAX_LENGTH) {
+            throw new IllegalArgumentException("'" + pattern + "' must contain " + PLACEHOLDER
+                    + " once and have at most " + MAX_LENGTH + " characters");
+        }
+        int[] after = tokensOf(pattern.substring(at + PLACEHOLDER.length())).toArray();
+        this.pattern = pattern;
+        this.strict = strict;
+        this.tokens = IntStream.concat(
+                        IntStream.concat(tokensOf(pattern.substring(0, at)), IntStream.of(CUSTOMER)),
+                        Arrays.stream(after))
+                .toArray();
+        this.stop = after.length == 0 || after[0] == ANY_TEXT ? ':' : after[0];
+    }
+
+    /**
+     * Reads a pattern, which a space and {@code strict} (the default) or {@code bounded} may follow.
+     *
+     * @throws IllegalArgumentException if the text is no rule
+     */
+    public static KeyRule parse(String text) {
+        String[] words = text.strip().split("\\s+", -1);
+        String mode = words.length == 1 ? "strict" : words[1];
+        if (words.length > 2 || !(mode.equals("strict") || mode.equals("bounded"))) {
+            throw new IllegalArgumentException("only strict or bounded may follow the pattern in '" + text + "'");
+        }
+        return new KeyRule(words[0], mode.equals("strict"));
+    }
+
+    private static IntStream tokensOf(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return IntStream.range(0, bytes.length).map(i -> bytes[i] == '*' ? ANY_TEXT : bytes[i] & 0xff);
+    }
+
+    /** Whether every read of these keys goes to the home, whatever the connection has chosen. */
+    public boolean isStrict() {
+        return strict;
+    }
+
+    /** The customer's part of the key, if the key matches. Only the latest star is remembered, since it can take whatever an earlier one could. */
+    Optional<byte[]> customerOf(byte[] key) {
+        int token = 0;
+        int at = 0;
+        int star = -1;
+        int starAt = 0;
+        int customerAt = 0;
+        while (token < tokens.length || at < key.length) {
+            boolean more = token < tokens.length;
+            if (more && tokens[token] == ANY_TEXT) {
+                star = token++;
+                starAt = token == tokens.length ? key.length : at;
+                at = starAt;
+                continue;
+            }
+            int next = more ? advance(tokens[token], key, at) : at;
+            if (next > at) {
+                customerAt = tokens[token++] == CUSTOMER ? at : customerAt;
+                at = next;
+            } else if (star >= 0 && starAt < key.length) {
+                token = star + 1;
+                at = ++starAt;
+            } else {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(Arrays.copyOfRange(key, customerAt, advance(CUSTOMER, key, customerAt)));
+    }
+
+    /** The position after what a token takes, which is {@code from} if it does not match. A customer is no longer than an item's identity. */
+    private int advance(int token, byte[] key, int from) {
+        if (token != CUSTOMER) {
+            return from < key.length && (key[from] & 0xff) == token ? from + 1 : from;
+        }
+        int end = from;
+        while (end < key.length && (key[end] & 0xff) != stop) {
+            if (++end - from > ItemId.MAX_BYTES) {
+                return from;
+            }
+        }
+        return end;
+    }
+
+    /** What a rule makes of all keys that start alike. */
+    sealed interface Reach {
+        /** None of them matches. */
+        record None() implements Reach {}
+
+        /** They may belong to any customer. */
+        record AnyCustomer() implements Reach {}
+
+        /** Those that match belong to this customer. */
+        record OneCustomer(Bytes customer) implements Reach {}
+    }
+
+    Reach reachOf(byte[] prefix) {
+        int at = 0;
+        Optional<Bytes> customer = Optional.empty();
+        for (int token : tokens) {
+            int next = token == ANY_TEXT ? at : advance(token, prefix, at);
+            if (token == ANY_TEXT || at == prefix.length || (token == CUSTOMER && next == prefix.length)) {
+                return customer.<Reach>map(Reach.OneCustomer::new).orElseGet(Reach.AnyCustomer::new);
+            }
+            if (next == at) {
+                return new Reach.None();
+            }
+            if (token == CUSTOMER) {
+                customer = Optional.of(Bytes.wrap(Arrays.copyOfRange(prefix, at, next)));
+            }
+            at = next;
+        }
+        return at == prefix.length ? new Reach.OneCustomer(customer.orElseThrow()) : new Reach.None();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof KeyRule rule && pattern.equals(rule.pattern) && strict == rule.strict;
+    }
+
+    @Override
+    public int hashCode() {
+        return toString().hashCode();
+    }
+
+    /** The text that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return strict ? pattern : pattern + " bounded";
+    }
+}
