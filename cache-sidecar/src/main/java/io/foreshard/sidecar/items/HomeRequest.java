@@ -117,6 +117,8 @@ abstract class HomeRequest<R> {
                 return append.suffix().length();
             } else if (mutation instanceof Mutation.HashPut put) {
                 return new ItemValue.HashValue(put.fields()).size();
+            } else if (mutation instanceof Mutation.IfVersion conditional) {
+                return bytesOf(conditional.change());
             }
             return 0;
         }

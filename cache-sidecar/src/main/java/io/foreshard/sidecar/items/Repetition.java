@@ -29,7 +29,7 @@ final class Repetition {
             case HASH_ADD -> haveOneSign(((HashAdd) earlier).delta(), ((HashAdd) later).delta());
             case APPEND -> true;
             case HASH_PUT -> !((HashPut) earlier).onlyIfAbsent() && !((HashPut) later).onlyIfAbsent();
-            case DELETE, EXPIRE, HASH_REMOVE -> false;
+            case DELETE, EXPIRE, HASH_REMOVE, IF_VERSION -> false;
         };
     }
 

@@ -58,6 +58,8 @@ enum Bug {
     LATE_ENTRIES_WRITTEN,
     /** A process of an earlier release completes a handover as if the customer had no items. */
     HANDOVER_READ_BY_OLD_RELEASE,
+    /** A conditional write takes effect whatever the version is. */
+    VERSION_NOT_COMPARED,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

@@ -82,7 +82,8 @@ final class Client extends Actor {
     private void write(ItemId item) {
         operations++;
         OperationId id = new OperationId(name.hashCode(), operations);
-        attempt(new Write(item, id, mutation(), checks.floor(item)), 1);
+        Stamp floor = checks.floor(item);
+        attempt(new Write(item, id, mutation(floor.version()), floor), 1);
     }
 
     /** @param tries 1 for the first */
@@ -112,7 +113,8 @@ final class Client extends Actor {
         afterBetween(1_000, MAX_RETRY_MICROS, () -> attempt(write, tries + 1));
     }
 
-    private Mutation mutation() {
+    /** @param seen the latest version that any client was answered, which a script would have read */
+    private Mutation mutation(long seen) {
         StringValue text = new StringValue(Bytes.utf8(Long.toString(operations)));
         long life = dice.between(1, MAX_LIFE_MILLIS);
         Expiry soon = dice.chance(0.5) ? new Expiry.After(life) : new Expiry.At(nowMillis() + life);
@@ -123,6 +125,7 @@ final class Client extends Actor {
             case 3 -> new Mutation.Put(text, new Expiry.Keep(), Condition.IF_ABSENT, false);
             case 4 -> new Mutation.Put(text, soon, Condition.ALWAYS, false);
             case 5 -> new Mutation.Expire(dice.chance(0.5) ? soon : new Expiry.Never(), false);
+            case 6 -> new Mutation.IfVersion(seen, new Mutation.Put(text, new Expiry.Keep(), Condition.ALWAYS, false));
             default -> new Mutation.Add(1);
         };
     }

@@ -8,6 +8,7 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
 import io.foreshard.core.store.OwnerRecord;
@@ -187,7 +188,14 @@ final class Invariants {
                     at.id() + " made version " + accepted.version() + " of " + write.item()
                             + " by an operation that had made version " + truth.versionOf(write.operation()));
         }
-        MutationResult expected = MutationRules.apply(write.mutation(), truth.content(), at.nowMillis());
+        if (write.mutation() instanceof Mutation.IfVersion conditional && conditional.version() != truth.version()) {
+            throw new Violation(
+                    "a conditional write overwrites only what its client has seen",
+                    at.id() + " replaced version " + truth.version() + " of " + write.item()
+                            + " for a client that knew " + conditional.version());
+        }
+        MutationResult expected =
+                MutationRules.apply(write.mutation(), truth.content(), truth.version(), at.nowMillis());
         ModelItem now = at.store.item(write.item());
         boolean same = expected.change().filter(now.content()::equals).isPresent()
                 && expected.reply().equals(accepted.reply());

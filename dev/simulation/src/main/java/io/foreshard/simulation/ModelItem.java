@@ -111,7 +111,7 @@ final class ModelItem {
         if (known != null) {
             return new Accepted(known.reply(), known.version(), content.at(now).expiresAtMillis(), true);
         }
-        MutationResult result = MutationRules.apply(mutation, content, now);
+        MutationResult result = MutationRules.apply(mutation, content, version, now);
         if (result.change().isPresent()) {
             content = result.change().get();
             version++;
@@ -149,6 +149,18 @@ final class ModelItem {
             return Optional.of(new ItemSnapshot(Optional.of(value), version, OptionalLong.empty(), List.of()));
         }
         return Optional.of(new ItemSnapshot(content.value(), version, content.expiresAtMillis(), remembered));
+    }
+
+    /** Returns whether there was an expired value that this store may erase. */
+    boolean eraseIfExpired(long nowMillis) {
+        boolean expired =
+                content.value().isPresent() && content.at(nowMillis).value().isEmpty();
+        if (!expired || (own.role() != Role.INHERIT && own.role() != Role.OWNER)) {
+            return false;
+        }
+        content = ItemContent.ABSENT;
+        version++;
+        return true;
     }
 
     void forgetOperationsBefore(long millis) {

@@ -138,7 +138,7 @@ public final class ModelPartitionStore implements PartitionStore {
     synchronized WriteOutcome.Accepted applyAdmitted(Write write) {
         ModelItem held = item(write.item());
         long before = held.version();
-        WriteOutcome.Accepted accepted = held.write(write.operation(), write.mutation(), clock.millis());
+        WriteOutcome.Accepted accepted = held.write(write.operation(), rules.toApply(write.mutation()), clock.millis());
         if (held.version() > before) {
             log.append(ChangeLogPage.Kind.WRITE, write.item(), write.epoch(), held.version());
         }
@@ -299,6 +299,16 @@ public final class ModelPartitionStore implements PartitionStore {
         log.trim(belowSequence);
         long before = clock.millis() - retryWindow.toMillis();
         items.values().forEach(held -> held.forgetOperationsBefore(before));
+    }
+
+    /** Looks at all records in one call. */
+    @Override
+    public synchronized Sweep eraseExpired(String cursor, int limit) {
+        int erased = 0;
+        for (ModelItem held : items.values()) {
+            erased += held.eraseIfExpired(clock.millis()) ? 1 : 0;
+        }
+        return new Sweep(erased, ItemPage.END);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.CommandRules.Copy;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.Refusal;
@@ -54,6 +55,12 @@ record StoreRules(Optional<Bug> bug) {
                         && command.kind() == Kind.DELETE_RELEASED
                 ? new CommandRules.Decision(true, OwnerRecord.NONE, Copy.DELETE, false)
                 : decision;
+    }
+
+    Mutation toApply(Mutation sent) {
+        return has(Bug.VERSION_NOT_COMPARED) && sent instanceof Mutation.IfVersion conditional
+                ? conditional.change()
+                : sent;
     }
 
     /** With an attempt that is not closed. */

@@ -21,6 +21,7 @@ public sealed interface Mutation {
             case PUT -> ((Put) this).condition() != Condition.IF_PRESENT;
             case ADD, APPEND, HASH_PUT, HASH_ADD -> true;
             case DELETE, EXPIRE, HASH_REMOVE -> false;
+            case IF_VERSION -> ((IfVersion) this).change().creates();
         };
     }
 
@@ -32,7 +33,8 @@ public sealed interface Mutation {
         EXPIRE,
         HASH_PUT,
         HASH_REMOVE,
-        HASH_ADD
+        HASH_ADD,
+        IF_VERSION
     }
 
     /** When a {@link Put} takes effect. */
@@ -196,6 +198,27 @@ public sealed interface Mutation {
         @Override
         public Kind kind() {
             return Kind.HASH_ADD;
+        }
+    }
+
+    /**
+     * The conditional write: changes the item only if it still has this version, and replies NOT_PERFORMED otherwise. Scripts and transactions are built on it.
+     * An item expires without getting a new version, so a caller that has seen a value must also make its change depend on {@link Condition#IF_PRESENT}.
+     *
+     * @param version 0 for an item that was never written
+     * @param change a {@link Put} or a {@link Delete}
+     */
+    record IfVersion(long version, Mutation change) implements Mutation {
+        public IfVersion {
+            if (version < 0 || !(change instanceof Put || change instanceof Delete)) {
+                throw new IllegalArgumentException(change.kind() + " if the version is " + version
+                        + ": expected PUT or DELETE, and no negative version");
+            }
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.IF_VERSION;
         }
     }
 

@@ -33,8 +33,8 @@ public final class MutationRules {
 
     private MutationRules() {}
 
-    /** The effect of this mutation at this time on this content, which may be past its expiry. */
-    public static MutationResult apply(Mutation mutation, ItemContent held, long nowMillis) {
+    /** The effect of this mutation at this time on this version of an item, whose content may be past its expiry. */
+    public static MutationResult apply(Mutation mutation, ItemContent held, long version, long nowMillis) {
         ItemContent current = held.at(nowMillis);
         MutationResult result = switch (mutation.kind()) {
             case PUT -> put((Put) mutation, current, nowMillis);
@@ -45,6 +45,12 @@ public final class MutationRules {
             case HASH_PUT -> hashPut((HashPut) mutation, current);
             case HASH_REMOVE -> hashRemove((HashRemove) mutation, current);
             case HASH_ADD -> hashAdd((HashAdd) mutation, current);
+            case IF_VERSION -> {
+                Mutation.IfVersion conditional = (Mutation.IfVersion) mutation;
+                yield conditional.version() == version
+                        ? apply(conditional.change(), current, version, nowMillis)
+                        : unchanged(NOT_PERFORMED);
+            }
         };
         return isTooLarge(result) ? failed(Failure.TOO_LARGE) : result;
     }

@@ -224,7 +224,7 @@ public interface PartitionStore extends AutoCloseable {
     List<Listed> list(String customerId, Optional<String> afterItemId, int limit);
 
     /**
-     * The items that this store holds a value of, of all customers, whatever their role, and past their expiry too: the value is there until the next write.
+     * The items that this store holds a value of, of all customers, whatever their role, and past their expiry too: the value is there until it is erased.
      * In no particular order. What is held from the first page to the last is on one of them, and may be on several.
      *
      * @param cursor {@link ItemPage#START}, then the one that the page before gave
@@ -244,6 +244,16 @@ public interface PartitionStore extends AutoCloseable {
 
     /** Forgets change log entries below this sequence, and operations whose retry window is over. */
     void trim(long belowSequence);
+
+    /**
+     * Looks at some records and erases the values that have expired. Each leaves a tombstone of the next version, as a delete does, so that one version never has
+     * two contents. The owner record and the remembered operations stay. Nothing is logged, since a cached copy expires by its own time. Copies and frozen items
+     * are left alone: only an item's home makes versions.
+     *
+     * @param cursor {@link ItemPage#START}, then the one that the call before returned
+     * @param limit records to look at, 1 to {@link #MAX_WRITES}
+     */
+    Sweep eraseExpired(String cursor, int limit);
 
     Size size();
 
@@ -317,6 +327,9 @@ public interface PartitionStore extends AutoCloseable {
             return next.equals(END);
         }
     }
+
+    /** @param next the cursor at which to continue; {@link ItemPage#END} once all records were looked at */
+    record Sweep(int erased, String next) {}
 
     /** Items present and the bytes of their values; may be an estimate. */
     record Size(long items, long bytes) {}

@@ -56,7 +56,8 @@ interface MutationContract extends StoreFixture {
         Expiry expiry = expires ? new Expiry.At(LATER) : new Expiry.Never();
         value.ifPresent(given -> write(here(), item, 1, new Put(given, expiry, Condition.ALWAYS, false)));
         ItemContent content = new ItemContent(value, expires ? OptionalLong.of(LATER) : OptionalLong.empty());
-        MutationResult expected = MutationRules.apply(mutation, content, System.currentTimeMillis());
+        MutationResult expected =
+                MutationRules.apply(mutation, content, value.isPresent() ? 1 : 0, System.currentTimeMillis());
         long versionBefore = value.isPresent() ? 1 : 0;
 
         WriteOutcome.Accepted outcome = accepted(here().apply(item, 1, operation(), mutation));

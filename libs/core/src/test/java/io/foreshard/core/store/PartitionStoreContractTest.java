@@ -7,8 +7,10 @@ import org.junit.jupiter.api.TestInstance;
 public abstract class PartitionStoreContractTest
         implements WriteContract,
                 WriteBatchContract,
+                ConditionalWriteContract,
                 CustomerContract,
                 ListingContract,
+                ExpiryContract,
                 MutationContract,
                 CommandContract,
                 CommandMatrixContract,

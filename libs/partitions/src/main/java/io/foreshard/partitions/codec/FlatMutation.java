@@ -15,6 +15,7 @@ import io.foreshard.core.store.Mutation.HashPut;
 import io.foreshard.core.store.Mutation.HashRemove;
 import io.foreshard.core.store.Mutation.Put;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -27,6 +28,7 @@ import java.util.Set;
  * @param flag return the previous value; for HASH_PUT: only if absent
  * @param delta to add
  * @param names the field to add to, or the fields to remove
+ * @param ifVersion the version that the item must have; the other components then describe the change
  */
 public record FlatMutation(
         Mutation.Kind kind,
@@ -36,7 +38,8 @@ public record FlatMutation(
         String condition,
         boolean flag,
         long delta,
-        Set<Bytes> names) {
+        Set<Bytes> names,
+        OptionalLong ifVersion) {
 
     /** The condition that is always met. */
     public static final String ALWAYS = "ALWAYS";
@@ -71,18 +74,35 @@ public record FlatMutation(
                 HashAdd add = (HashAdd) mutation;
                 yield plain(mutation, Optional.empty(), false, add.delta(), Set.of(add.field()));
             }
+            case IF_VERSION -> {
+                Mutation.IfVersion conditional = (Mutation.IfVersion) mutation;
+                yield of(conditional.change()).ifVersion(conditional.version());
+            }
         };
+    }
+
+    private FlatMutation ifVersion(long version) {
+        return new FlatMutation(
+                kind, value, expiry, expiryMillis, condition, flag, delta, names, OptionalLong.of(version));
     }
 
     private static FlatMutation expiring(
             Mutation mutation, Optional<ItemValue> value, Expiry expiry, Enum<?> condition, boolean flag) {
         return new FlatMutation(
-                mutation.kind(), value, name(expiry), millis(expiry), condition.name(), flag, 0, Set.of());
+                mutation.kind(),
+                value,
+                name(expiry),
+                millis(expiry),
+                condition.name(),
+                flag,
+                0,
+                Set.of(),
+                OptionalLong.empty());
     }
 
     private static FlatMutation plain(
             Mutation mutation, Optional<ItemValue> value, boolean flag, long delta, Set<Bytes> names) {
-        return new FlatMutation(mutation.kind(), value, "KEEP", 0, ALWAYS, flag, delta, names);
+        return new FlatMutation(mutation.kind(), value, "KEEP", 0, ALWAYS, flag, delta, names, OptionalLong.empty());
     }
 
     private static String name(Expiry expiry) {

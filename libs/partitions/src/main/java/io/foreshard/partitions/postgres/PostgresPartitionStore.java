@@ -259,6 +259,12 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     }
 
     @Override
+    public Sweep eraseExpired(String cursor, int limit) {
+        PartitionStore.requirePage(limit);
+        return pool.write(connection -> PostgresExpiry.erase(connection, cursor, limit));
+    }
+
+    @Override
     public Size size() {
         readClock();
         long estimate = pool.read(

@@ -22,14 +22,26 @@ final class PostgresStatements {
             + " WHEN 'IF_SET_AND_EARLIER' THEN e.next < e.held END THEN 'AT' ELSE 'KEEP' END,"
             + " e.next, 'ALWAYS', ?, 0, NULL, NULL) r";
 
-    /** As {@link #APPLY}, an array for each argument that differs; the change of each gets a number of its own before the next one is made. */
-    static final String APPLY_ALL =
+    /**
+     * Whether the item {@code k} has the version that its write asks for. No plain query could say so, because it would see neither the writes that committed
+     * while it waited for the item's lock nor the earlier ones of its own statement. A command of epoch 0 takes that lock, is always refused, and returns the
+     * version. A write that fails this test becomes an EXPIRE with KEEP, which changes nothing, but still gets its remembered reply if it is a repetition. The
+     * stored functions are thus those of all releases.
+     */
+    private static final String HAS_VERSION =
+            "(SELECT CASE WHEN k.if_version IS NULL THEN true ELSE k.if_version = (SELECT c.version"
+                    + " FROM foreshard.execute_command(k.customer, k.item, k.item_lock, k.customer_lock, s.rule_lock, s.self, s.rule_epoch,"
+                    + " k.rule_home, 'THAW', 0, 0, NULL, 0, 0, NULL, NULL, NULL, 0, NULL, NULL, 0, true) c) END AS met OFFSET 0) v";
+
+    /** As {@link #APPLY}, an array for each argument that differs. */
+    private static final String APPLY_EACH =
             "SELECT r.* FROM unnest(?::bytea[], ?::bytea[], ?::bigint[], ?::bigint[], ?::text[],"
                     + " ?::bigint[], ?::uuid[], ?::text[], ?::text[], ?::bytea[], ?::text[], ?::text[], ?::bigint[], ?::text[],"
-                    + " ?::text[], ?::boolean[], ?::bigint[], ?::text[], ?::boolean[]) WITH ORDINALITY AS k(customer, item, item_lock,"
+                    + " ?::text[], ?::boolean[], ?::bigint[], ?::text[], ?::boolean[], ?::bigint[]) WITH ORDINALITY AS k(customer, item, item_lock,"
                     + " customer_lock, rule_home, epoch, operation, mutation, kind, value, fields, expiry, expiry_millis,"
-                    + " expiry_condition, condition, flag, delta, names, only_if_known, position)"
+                    + " expiry_condition, condition, flag, delta, names, only_if_known, if_version, position)"
                     + " CROSS JOIN (SELECT ?::bigint AS rule_lock, ?::text AS self, ?::bigint AS rule_epoch, ?::bigint AS size_limit) s"
+                    + " CROSS JOIN LATERAL " + HAS_VERSION
                     + " CROSS JOIN LATERAL (SELECT k.expiry_millis"
                     + " + CASE k.expiry WHEN 'AFTER' THEN foreshard.now_millis() ELSE 0 END AS expires_at,"
                     // One empty name is an empty text, of which string_to_array makes none.
@@ -39,12 +51,18 @@ final class PostgresStatements {
                     // No home has the epoch 0, so the function refuses the write and returns the owner record.
                     + " CASE WHEN NOT k.only_if_known THEN k.epoch WHEN (SELECT true FROM foreshard.item i WHERE i.customer = k.customer"
                     + " AND (i.version > 0 OR i.role <> 'INHERIT') LIMIT 1) THEN k.epoch ELSE 0 END,"
-                    + " k.operation, s.size_limit, k.mutation, k.kind, k.value,"
-                    + " k.fields::jsonb, CASE WHEN k.expiry_condition IS NOT NULL"
-                    + " THEN foreshard.expiry_if(k.item_lock, k.customer, k.item, k.expiry_condition, t.expires_at)"
-                    + " WHEN k.expiry = 'AFTER' THEN 'AT' ELSE k.expiry END, t.expires_at, k.condition, k.flag, k.delta,"
-                    + " t.names[1], t.names) r"
-                    + " CROSS JOIN LATERAL foreshard.number_change(k.position + length(r.outcome) * 0) n";
+                    + " k.operation, s.size_limit, CASE WHEN v.met THEN k.mutation ELSE 'EXPIRE' END, k.kind, k.value,"
+                    + " k.fields::jsonb, CASE WHEN NOT v.met THEN 'KEEP' %s"
+                    + " WHEN k.expiry = 'AFTER' THEN 'AT' ELSE k.expiry END, t.expires_at, k.condition, k.flag AND v.met, k.delta,"
+                    + " t.names[1], t.names) r";
+
+    /** The change of each write gets a number of its own before the next one is made. */
+    static final String APPLY_ALL = APPLY_EACH.formatted(
+                    "WHEN k.expiry_condition IS NOT NULL THEN foreshard.expiry_if(k.item_lock, k.customer, k.item, k.expiry_condition, t.expires_at)")
+            + " CROSS JOIN LATERAL foreshard.number_change(k.position + length(r.outcome) * 0) n";
+
+    /** One conditional write, with the arguments of {@link #APPLY_ALL}. It also works in a store that lacks the functions for batches. */
+    static final String APPLY_IF_VERSION = APPLY_EACH.formatted("");
 
     private static final String OWNER_COLUMNS = " p.rule_epoch, p.rule_partitions, foreshard.now_millis() AS now,"
             + " c.home AS customer_home, c.epoch AS customer_epoch, i.version, i.expires_at,"

@@ -36,6 +36,11 @@ record PostgresWrites(PartitionId self) {
             Connection connection, DefaultRule rule, ItemId item, long epoch, OperationId operation, Mutation mutation)
             throws SQLException {
         FlatMutation flat = FlatMutation.of(mutation);
+        if (flat.ifVersion().isPresent()) {
+            List<Write> one = List.of(new Write(item, epoch, operation, mutation));
+            return applyAll(connection, PostgresStatements.APPLY_IF_VERSION, rule, one)
+                    .map(outcomes -> outcomes.get(0));
+        }
         boolean conditional = flat.isConditionalExpiry();
         String sql = conditional ? PostgresStatements.EXPIRE_IF : PostgresStatements.APPLY;
         try (PreparedStatement call = connection.prepareStatement(sql)) {
@@ -65,13 +70,18 @@ record PostgresWrites(PartitionId self) {
      */
     Optional<List<WriteOutcome>> applyAll(Connection connection, DefaultRule rule, List<Write> given)
             throws SQLException {
+        return applyAll(connection, PostgresStatements.APPLY_ALL, rule, given);
+    }
+
+    private Optional<List<WriteOutcome>> applyAll(
+            Connection connection, String sql, DefaultRule rule, List<Write> given) throws SQLException {
         List<Row> rows = IntStream.range(0, given.size())
                 .mapToObj(i -> new Row(i, given.get(i), ItemKeys.of(given.get(i).item())))
                 .sorted(Comparator.comparingLong(row -> row.keys().itemLock()))
                 .toList();
         WriteOutcome[] outcomes = new WriteOutcome[given.size()];
         boolean complete = true;
-        try (PreparedStatement call = connection.prepareStatement(PostgresStatements.APPLY_ALL)) {
+        try (PreparedStatement call = connection.prepareStatement(sql)) {
             setAll(new Parameters(call), rule, rows);
             try (ResultSet answers = call.executeQuery()) {
                 for (Row row : rows) {
@@ -107,6 +117,13 @@ record PostgresWrites(PartitionId self) {
         set.numbers(mutations, FlatMutation::delta);
         set.texts(mutations, mutation -> String.join(",", names(mutation)));
         set.array("boolean", writes.stream().map(Write::onlyIfKnown).toArray(Boolean[]::new));
+        set.array(
+                "bigint",
+                mutations.stream()
+                        .map(mutation -> mutation.ifVersion().isPresent()
+                                ? mutation.ifVersion().getAsLong()
+                                : null)
+                        .toArray(Long[]::new));
         set.add(PostgresSchema.RULE_LOCK, self.name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES);
     }
 

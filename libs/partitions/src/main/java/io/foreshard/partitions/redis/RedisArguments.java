@@ -37,7 +37,11 @@ final class RedisArguments {
                 .text(flat.condition())
                 .flag(flat.flag())
                 .number(flat.delta())
-                .flag(write.onlyIfKnown());
+                .flag(write.onlyIfKnown())
+                .text(
+                        flat.ifVersion().isPresent()
+                                ? Long.toString(flat.ifVersion().getAsLong())
+                                : "");
         fields(arguments, flat.value());
         flat.names().forEach(arguments::bytes);
         return arguments;

@@ -372,7 +372,16 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         } while (forgotten == TRIM_BATCH);
     }
 
-    /** Items past their expiry count until their next write. */
+    @Override
+    public Sweep eraseExpired(String cursor, int limit) {
+        PartitionStore.requirePage(limit);
+        String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
+        RedisRows answer = RedisRows.of(connections.write(
+                RedisScripts.ERASE_EXPIRED, new Arguments().text(from).number(limit)));
+        return new Sweep((int) answer.number(1), answer.text(0).equals(SCAN_BOUND) ? ItemPage.END : answer.text(0));
+    }
+
+    /** Items past their expiry count until they are erased. */
     @Override
     public Size size() {
         if (rule.isKnown()) { // a command may ask a store that it does not initialize

@@ -25,6 +25,7 @@ enum RedisScripts {
     LIST_CUSTOMERS("list_customers"),
     NOTE_HOMES("note_homes"),
     CHANGES("changes"),
+    ERASE_EXPIRED("erase_expired"),
     TRIM("trim");
 
     private final String source;

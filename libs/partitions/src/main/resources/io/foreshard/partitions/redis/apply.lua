@@ -3,9 +3,9 @@ local customer, item, self, rule_epoch, rule_home = ARGV[1], ARGV[2], ARGV[3], A
 local epoch, operation, limit = ARGV[6], ARGV[7], tonumber(ARGV[8])
 local mutation, new_kind, new_value = ARGV[9], ARGV[10], ARGV[11]
 local expiry, expires_at, condition, flag, delta = ARGV[12], ARGV[13], ARGV[14], ARGV[15] == '1', ARGV[16]
-local only_if_known = ARGV[17] == '1'
+local only_if_known, if_version = ARGV[17] == '1', ARGV[18]
 local list = {}
-for i = 18, #ARGV do list[#list + 1] = ARGV[i] end
+for i = 19, #ARGV do list[#list + 1] = ARGV[i] end
 
 local key, hash = item_key(customer, item), fields_key(customer, item)
 local held = load(customer, item)
@@ -39,6 +39,7 @@ if known then
     return accepted(reply, amount, text, version, true)
 end
 
+if if_version ~= '' and if_version ~= held.version then return accepted('NOT_PERFORMED', nil, nil, held.version) end
 if expiry == 'AFTER' then expiry, expires_at = 'AT', add(now, expires_at) end
 if ((mutation == 'PUT' or mutation == 'DELETE' or mutation == 'EXPIRE') and flag and kind == 'HASH')
     or ((mutation == 'ADD' or mutation == 'APPEND') and kind == 'HASH')
