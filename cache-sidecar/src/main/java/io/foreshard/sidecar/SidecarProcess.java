@@ -80,6 +80,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -387,6 +388,11 @@ final class SidecarProcess implements Service {
                             messaging.changePublisher(store))
                     : null;
             new PartitionWork(store, rule, publishing).start(resources);
+            if (publishing != null) {
+                BooleanSupplier elected = () -> publishing.election().term().isPresent();
+                new ExpirySweep(store, elected, configuration.sidecar().expirySweepPerSecond(), metrics.registry())
+                        .start(resources);
+            }
         });
     }
 
