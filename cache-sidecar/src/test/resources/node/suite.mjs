@@ -37,8 +37,9 @@ async function listing(client, c) {
 }
 
 async function transactions(client, c) {
-    await assert.rejects(client.multi().set(`${c}:t`, '1').get(`${c}:t`).exec());
+    await assert.rejects(client.multi().set(`${c}:t`, '1').get(`${c}:u`).exec());
     assert.equal(await client.get(`${c}:t`), null);
+    assert.deepEqual(await client.multi().set(`${c}:t`, '1').get(`${c}:t`).exec(), ['OK', '1']);
 }
 
 for (const RESP of [2, 3]) {

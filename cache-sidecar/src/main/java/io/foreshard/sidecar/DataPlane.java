@@ -23,6 +23,7 @@ import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.StoreWrites;
+import io.foreshard.sidecar.items.Updates;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.server.CommandRunner;
@@ -47,6 +48,7 @@ record DataPlane(
         Homes homes,
         ReadPath reads,
         Listings listings,
+        Updates updates,
         HomeCommands directory,
         RespServer server)
         implements AutoCloseable {
@@ -107,8 +109,9 @@ record DataPlane(
         ReadPath.Caches caches = new ReadPath.Caches(local, on.regional());
         ReadPath reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, on.shadows(), homes, on.clock());
         WritePath writes = new WritePath(local, on.regional(), on.shadows(), homes, on.clock());
+        Updates updates = new Updates(reads, writes, settings.requestTimeout());
         CommandRunner runner = new CommandRunner(
-                reads, writes, on.log(), on.clock(), settings.limits().outputBufferBytes());
+                reads, writes, updates, on.log(), settings.limits().outputBufferBytes());
         Listings listings = new Listings(on.stores(), homes, on.tableGroups());
         KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), on.tableGroups(), on.keyRulesAgreed());
         SlowLog slowLog = new SlowLog(settings.slowLog(), on.clock());
@@ -119,7 +122,8 @@ record DataPlane(
                 on.spelling(),
                 on.tableHomes(),
                 (key, write, home, micros) -> on.log().reported(key, write, homes.tierOf(home.partition()), micros));
-        Commands commands = new Commands(new Commands.Services(on.info(), keys, listings, directory, slowLog));
+        Commands commands = new Commands(new Commands.Services(
+                on.info(), keys, listings, directory, slowLog, on.clock(), settings.multiAsBatch()));
         RespServer server = new RespServer(
                 own,
                 settings.limits(),
@@ -128,7 +132,7 @@ record DataPlane(
         var unused = on.timer()
                 .scheduleWithFixedDelay(
                         server::refreshSecrets, SECRETS_CHECK_SECONDS, SECRETS_CHECK_SECONDS, TimeUnit.SECONDS);
-        return new DataPlane(on, local, homes, reads, listings, directory, server);
+        return new DataPlane(on, local, homes, reads, listings, updates, directory, server);
     }
 
     private static Homes.Settings homeSettings(SidecarSettings settings, Foundations on) {
@@ -160,6 +164,7 @@ record DataPlane(
     public void close() {
         server.close();
         listings.close();
+        updates.close();
         homes.close();
     }
 }

@@ -46,6 +46,7 @@ record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
         sections.put("CPU", InfoText::cpu);
         sections.put(COMMANDS, metrics::commandLines);
         sections.put("Cluster", () -> List.of("cluster_enabled:0"));
+        sections.put("Keyspace", List::of);
         return sections;
     }
 
@@ -75,6 +76,7 @@ record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
         return List.of(
                 "used_memory:" + (runtime.totalMemory() - runtime.freeMemory()),
                 "maxmemory:" + runtime.maxMemory(),
+                "maxmemory_policy:noeviction",
                 "local_cache_bytes:" + plane.local().bytes(),
                 "local_cache_items:" + plane.local().entries());
     }

@@ -70,16 +70,22 @@ class ClientSuitesIT {
         KeyScanCursor<String> found = redis.scan(ScanArgs.Builder.matches(customer + ":*"));
         assertTrue(found.isFinished());
         assertEquals(List.of(hash, text), found.getKeys().stream().sorted().toList());
-        transaction(redis, customer + ":never");
+        transaction(redis, customer + ":one", customer + ":other");
     }
 
-    /** What a refused transaction leaves: nothing done, and a connection that goes on. */
-    private static void transaction(RedisCommands<String, String> redis, String key) {
+    /** A transaction on one key is done. One on two keys leaves nothing done, and a connection that continues. */
+    private static void transaction(RedisCommands<String, String> redis, String key, String other) {
         assertEquals("OK", redis.multi());
         assertNull(redis.set(key, "1"));
+        assertNull(redis.set(other, "1"));
         Exception refusal = assertThrows(RedisCommandExecutionException.class, redis::exec);
-        assertTrue(String.valueOf(refusal.getMessage()).contains("transactions are not supported"), refusal.toString());
+        assertTrue(String.valueOf(refusal.getMessage()).contains("sidecar.multiAsBatch"), refusal.toString());
         assertNull(redis.get(key));
+
+        assertEquals("OK", redis.multi());
+        assertNull(redis.incr(key));
+        assertNull(redis.expire(key, 100));
+        assertEquals(List.of(1L, true), redis.exec().stream().toList());
     }
 
     @Test

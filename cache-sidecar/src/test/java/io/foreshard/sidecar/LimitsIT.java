@@ -160,20 +160,6 @@ class LimitsIT {
     }
 
     @Test
-    void a_transaction_sent_in_one_go_does_nothing_and_says_so() throws IOException {
-        try (RawConnection client = connect()) {
-            send(client, "MULTI\r\nSET c:x 1\r\nGET c:x\r\nEXEC\r\nGET c:x\r\n");
-            assertEquals("+OK\r\n", client.reply());
-            assertTrue(client.reply().startsWith("-UNSUPPORTED transactions are not supported"));
-            assertTrue(client.reply().startsWith("-UNSUPPORTED transactions are not supported"));
-            assertTrue(client.reply().startsWith("-EXECABORT Nothing was done, since transactions are not supported"));
-            assertEquals("$-1\r\n", client.reply());
-            assertEquals("-ERR EXEC without MULTI\r\n", client.call("EXEC"));
-            assertTrue(client.call("WATCH", "c:x").startsWith("-UNSUPPORTED transactions are not supported"));
-        }
-    }
-
-    @Test
     void the_slow_log_holds_the_latest_commands_cut_short_and_no_password() throws IOException {
         try (RawConnection client = connect()) {
             client.call("CLIENT", "SETNAME", "me");

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -28,6 +29,8 @@ final class RandomCommands {
             "SETEX k t v",
             "PSETEX k t v",
             "SETNX k v",
+            "GETSET k v",
+            "RENAME k k",
             "GETDEL k",
             "GETEX k EX t",
             "GETEX k PERSIST",
@@ -101,6 +104,16 @@ final class RandomCommands {
             call.add(word(random, customer, "k"));
         }
         return call.isEmpty() ? new String[] {"PING"} : call.toArray(new String[0]);
+    }
+
+    /** A command that can be part of a transaction on this key, and whose reply depends neither on the time nor on the order of fields. */
+    static String[] onOneKey(Random random, String key) {
+        String[] patterns = PATTERNS.stream()
+                .filter(pattern -> !pattern.matches("(RENAME|SELECT|P?TTL|HGETALL|HKEYS|HVALS) .*"))
+                .toArray(String[]::new);
+        return Arrays.stream(one(random, patterns).split(" ", -1))
+                .map(word -> word.equals("k") ? key : word(random, "", word))
+                .toArray(String[]::new);
     }
 
     private static String word(Random random, String customer, String word) {

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,9 +9,11 @@ import io.foreshard.servers.RedisServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +22,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every command beside a real Redis 7.0: the same bytes come back. */
@@ -34,7 +38,7 @@ class RedisParityIT {
     static void start() {
         redis = RedisServer.start(
                 folder.resolve("redis"), RedisOptions.cache(64L << 20).with("databases", "16"));
-        sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1, ModelSidecar.US_1));
+        sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1, ModelSidecar.US_1), Map.of("sidecar.multiAsBatch", true));
     }
 
     @AfterAll
@@ -275,13 +279,113 @@ class RedisParityIT {
         "MULTI",
         "DISCARD",
         "UNWATCH",
+        "EVAL return(1) 2 c:a",
+        "EVAL return(1) -1",
+        "EVAL return(1) x",
+        "EVALSHA ffffffffffffffffffffffffffffffffffffffff 0",
+        "SCRIPT LOAD return(ARGV[1])",
+        "EVALSHA c5bb426fae3cfbe52508dff16057f911d4eaa1df 1 c:a b",
+        "SCRIPT EXISTS c5bb426fae3cfbe52508dff16057f911d4eaa1df ffff",
+        "SCRIPT FLUSH",
+        "EVALSHA c5bb426fae3cfbe52508dff16057f911d4eaa1df 1 c:a b",
+        "SCRIPT LOAD",
+        "SCRIPT NOSUCH",
+        "SCRIPT LOAD return(",
+        "MULTI",
+        "SET c:e 1",
+        "EVAL return(redis.call('incr',KEYS[1])) 1 c:e",
+        "EXEC",
+        "GETSET c:g 1",
+        "GETSET c:g 2",
+        "INCRBYFLOAT c:g 0.5",
+        "INCRBYFLOAT c:g 5.0e3",
+        "INCRBYFLOAT c:g -5002.5",
+        "INCRBYFLOAT c:g x",
+        "INCRBYFLOAT c:float 10.1",
+        "INCRBYFLOAT c:fresh 1",
+        "HINCRBYFLOAT c:hf a 1.25",
+        "HINCRBYFLOAT c:hf a x",
+        "HSET c:hf b x",
+        "HINCRBYFLOAT c:hf b 1",
+        "HINCRBYFLOAT c:g a 1",
+        "INCRBYFLOAT c:hf 1",
+        "GETSET c:hf 1",
+        "HSCAN c:hf 0",
+        "HSCAN c:hf 0 MATCH b* COUNT 5",
+        "HSCAN c:none 0",
+        "HSCAN c:hf x",
+        "HSCAN c:g 0",
+        "EXPIRE c:hf 1000",
+        "RENAME c:hf d:renamed",
+        "EXISTS c:hf",
+        "TTL d:renamed",
+        "HGETALL d:renamed",
+        "RENAME c:g d:renamed",
+        "TTL d:renamed",
+        "RENAME d:renamed d:renamed",
+        "GET d:renamed",
+        "RENAME c:none c:g",
+        "RENAME c:none c:none",
+        "CONFIG GET databases",
+        "MULTI",
+        "EXEC",
+        "MULTI",
+        "SET c:tx 0 EX 60 NX",
+        "INCRBY c:tx 1",
+        "HGET c:tx f",
+        "SET c:tx 1 BOGUS",
+        "TTL c:tx",
+        "PING",
+        "UNWATCH",
+        "WATCH c:tx",
+        "EXEC",
+        "MULTI",
+        "INCR c:tx",
+        "GET",
+        "INCR c:tx",
+        "EXEC",
+        "MULTI",
+        "INCR c:tx",
+        "NOSUCH",
+        "EXEC",
+        "WATCH c:tx",
+        "GET c:tx",
+        "MULTI",
+        "INCR c:tx",
+        "EXEC",
+        "WATCH c:tx",
+        "INCR c:tx",
+        "WATCH c:tx",
+        "MULTI",
+        "INCR c:tx",
+        "EXEC",
+        "WATCH c:tx",
+        "INCR c:tx",
+        "UNWATCH",
+        "MULTI",
+        "DEL c:tx",
+        "EXEC",
+        "WATCH c:tx",
+        "SET c:tx 1",
+        "DEL c:tx",
+        "MULTI",
+        "EXEC",
+        "MULTI",
+        "MSET c:b1 1 d:b2 2",
+        "EXPIRE c:b1 100",
+        "EXPIRE d:b2 200",
+        "INCR e:b3",
+        "HSET c:b1 f v",
+        "DEL e:b3 c:none",
+        "EXEC",
+        "TTL d:b2",
         "RESET",
         "CLIENT GETNAME",
     };
 
     /** What describes the server, or is Redis Cluster's. */
     private static final Set<String> DIFFERENT_BY_NATURE =
-            Set.of("command", "info", "hello", "quit", "readonly", "readwrite");
+            Set.of("command", "info", "hello", "quit", "readonly", "readwrite", "time");
 
     @Test
     void a_script_over_all_commands_gets_the_same_bytes() throws IOException {
@@ -342,6 +446,93 @@ class RedisParityIT {
             String actual = ours.reply();
             if (!ReplyComparison.same(call, actual, expected)) {
                 assertEquals(expected, actual, "customer " + customer + ": " + String.join(" ", call));
+            }
+        }
+    }
+
+    @Test
+    void random_transactions_on_one_key_get_the_same_bytes() throws IOException {
+        long seed = Long.getLong("foreshard.test.seed", System.nanoTime());
+        Random random = new Random(seed);
+        try (RawConnection ours = new RawConnection(sidecar.port());
+                RawConnection theirs = new RawConnection(redis.port())) {
+            for (int round = 0; round < 500; round++) {
+                List<String[]> calls = new ArrayList<>();
+                calls.add(new String[] {"MULTI"});
+                for (int i = random.nextInt(6); i > 0; i--) {
+                    calls.add(RandomCommands.onOneKey(random, "t" + seed + ":k"));
+                }
+                calls.add(new String[] {"EXEC"});
+                calls.add(new String[] {"TTL", "t" + seed + ":k"});
+                for (String[] call : calls) {
+                    String expected = theirs.call(call);
+                    String actual = ours.call(call);
+                    assertTrue(
+                            ReplyComparison.same(call, actual, expected),
+                            () -> "seed " + seed + ": " + Arrays.deepToString(calls.toArray()) + ": " + expected
+                                    + actual);
+                }
+            }
+        }
+    }
+
+    /** They run one after the other on one key. */
+    private static final List<String> LUA = List.of(
+            "return {KEYS[1], ARGV[1], #ARGV[1], #KEYS, 3.99, -3.99, true, false, {1, {}}, nil, 2}",
+            "",
+            "return {ok = 'fine'}",
+            "return redis.status_reply('fine')",
+            "return redis.error_reply('MINE went wrong')",
+            "return redis.error_reply('wrong')",
+            "return {err = 'MINE went wrong'}",
+            "return {type(redis.call('get', KEYS[1])), redis.call('set', KEYS[1], ARGV[1]), redis.call('get', KEYS[1])}",
+            "return redis.pcall('incr', KEYS[1])",
+            "\n\nreturn redis.call('hget', KEYS[1], 'f')",
+            "return {pcall(redis.call, 'incr', KEYS[1])}",
+            "redis.call('set', KEYS[1], 1798266040618.5) return redis.call('get', KEYS[1])",
+            "redis.call('set', KEYS[1], 0.1, 'EX', 100) return {redis.call('get', KEYS[1]), redis.call('ttl', KEYS[1])}",
+            "redis.call('del', KEYS[1]) redis.call('hset', KEYS[1], 'a', 1, 'b', '') return redis.call('hgetall', KEYS[1])",
+            "return {redis.call('hmget', KEYS[1], 'none', 'a'), redis.call('ttl', KEYS[1]), redis.call('type', KEYS[1]).ok}",
+            "return {tostring(1798266040618.5), tostring(2^53), 10 / 2 .. '', unpack({1, 2})}",
+            "return {string.format('%d %5.2f %s', 3, 2.5, 'x'), ('ab'):rep(2), table.concat({1, 'b'}, ','), math.ceil(1.5)}",
+            "return {string.match('12:34', '^(%d+):(%d+)$'), string.find('a.b', '.', 1, true), (('abc'):gsub('%w', '%0%0'))}",
+            "local t = {} for w in string.gmatch('c,a,b', '[^,]+') do table.insert(t, 1, w) end table.sort(t) return {table.remove(t, 1), t}",
+            "return {(('abc'):gsub('.', {a = 'x'})), (('abc'):gsub('b', string.upper))}",
+            "return {xpcall(function() error('inner', 0) end, function(e) return 'got ' .. e end)}",
+            "return {redis.sha1hex(''), #redis.call('time'), redis.replicate_commands()}",
+            "error('mine')",
+            "return nosuch",
+            "leak = 1",
+            "return 1 +",
+            "return redis.call('nosuch')",
+            "return redis.call('get')",
+            "return redis.call('get', {})");
+
+    @Test
+    void scripts_get_the_same_bytes() throws IOException {
+        try (RawConnection ours = new RawConnection(sidecar.port());
+                RawConnection theirs = new RawConnection(redis.port())) {
+            for (String protocol : List.of("2", "3")) {
+                theirs.call("HELLO", protocol);
+                ours.call("HELLO", protocol);
+                List<Executable> comparisons = new ArrayList<>();
+                for (String source : LUA) {
+                    String[] call = {"EVAL", source, "1", "lua:" + protocol, "\u0000\u00ff\"\\1\r\n"};
+                    String expected = theirs.call(call);
+                    String actual = ours.call(call);
+                    comparisons.add(() -> assertEquals(expected, actual, source));
+                }
+                assertAll(comparisons);
+            }
+        }
+    }
+
+    @Test
+    void time_has_the_same_form() throws IOException {
+        try (RawConnection ours = new RawConnection(sidecar.port());
+                RawConnection theirs = new RawConnection(redis.port())) {
+            for (RawConnection server : List.of(theirs, ours)) {
+                assertTrue(server.call("TIME").matches("\\*2\r\n\\$10\r\n\\d{10}\r\n\\$\\d\r\n\\d{1,6}\r\n"));
             }
         }
     }

@@ -17,6 +17,7 @@ final class Arguments {
     static final String SYNTAX = "ERR syntax error";
 
     private static final int MAX_DIGITS = 20;
+    private static final int OVERHEAD_BYTES = 100;
 
     private final byte[][] all;
     private final Session session;
@@ -31,6 +32,23 @@ final class Arguments {
     /** The command's name included. */
     int count() {
         return all.length;
+    }
+
+    /** The memory that they hold, roughly. */
+    long size() {
+        return Arrays.stream(all)
+                .mapToLong(argument -> OVERHEAD_BYTES + argument.length)
+                .sum();
+    }
+
+    /** The same arguments for use on another thread, whatever the connection does meanwhile. */
+    Arguments detached() {
+        return new Arguments(all, session.copy(), keys);
+    }
+
+    /** Another request of the same connection. */
+    Arguments with(byte[][] request) {
+        return new Arguments(request, session, keys);
     }
 
     /** Of the connection that sent them. */

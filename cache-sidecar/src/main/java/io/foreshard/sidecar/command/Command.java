@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.command;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * One command that works.
@@ -25,6 +26,22 @@ record Command(
         String summary,
         Planner planner) {
 
+    private static final Set<String> COMPOSABLE = Set.of(
+            "exists",
+            "ttl",
+            "pttl",
+            "type",
+            "del",
+            "unlink",
+            "expire",
+            "pexpire",
+            "expireat",
+            "pexpireat",
+            "persist",
+            "ping",
+            "echo",
+            "time");
+
     /** Makes a plan of the arguments. */
     @FunctionalInterface
     interface Planner {
@@ -45,6 +62,11 @@ record Command(
             }
         }
         return true;
+    }
+
+    /** Whether it can be part of a transaction or script: it works on its keys alone, or on nothing at all. */
+    boolean isComposable() {
+        return group.equals("string") || group.equals("hash") || COMPOSABLE.contains(name);
     }
 
     /** Whether it may be used before a needed login. */

@@ -20,6 +20,15 @@ final class CommandException extends Exception {
         return new CommandException(Reply.Failure.UNSUPPORTED + why);
     }
 
+    static CommandException noPermission() {
+        return new CommandException("NOPERM this user has no permissions to access one of the keys used as arguments");
+    }
+
+    /** Whether Redis would give the same error when it executes the command. */
+    boolean isMistakeOfClient() {
+        return reply().text().startsWith("ERR ") || reply().text().startsWith("NOSCRIPT ");
+    }
+
     Reply.Failure reply() {
         return new Reply.Failure(String.valueOf(getMessage()));
     }

@@ -14,6 +14,7 @@ final class CommandTable {
     private static final List<String> READ = List.of("readonly", "fast");
     private static final List<String> SCAN = List.of("readonly");
     private static final List<String> WRITE = List.of("write", "denyoom", "fast");
+    private static final List<String> SCRIPT = List.of("noscript", "stale");
     private static final List<String> CONNECTION = List.of("loading", "stale", "fast");
     private static final List<String> BEFORE_LOGIN = List.of("noscript", "loading", "stale", "fast", "no_auth");
 
@@ -30,6 +31,10 @@ final class CommandTable {
         add("scan", -2, SCAN, 0, "Lists keys page by page", scans::scan);
         add("keys", 2, SCAN, 0, "Lists keys", scans::keys);
         addHomes(services.homes());
+        group = "transactions";
+        addTransactions(services.multiAsBatch());
+        group = "scripting";
+        addScripts(new Scripts(commands::get));
         group = "connection";
         addConnection();
         group = "server";
@@ -44,6 +49,8 @@ final class CommandTable {
         add("setex", 4, WRITE, 1, "Sets a string and its time to live in seconds", a -> Writes.setex(a, Unit.EX));
         add("psetex", 4, WRITE, 1, "Sets a string and its time to live in milliseconds", a -> Writes.setex(a, Unit.PX));
         add("setnx", 3, WRITE, 1, "Sets a string if the key does not exist", Writes::setnx);
+        add("getset", 3, WRITE, 1, "Sets a string and returns the previous one", Writes::getset);
+        add("incrbyfloat", 3, WRITE, 1, "Adds to a number", Floats::incrbyfloat);
         add("getdel", 2, WRITE, 1, "Returns a string and deletes it", Writes::getdel);
         add("getex", -2, WRITE, 1, "Returns a string and sets its time to live", Writes::getex);
         commands.put(
@@ -64,6 +71,8 @@ final class CommandTable {
         add("hexists", 3, READ, 1, "Returns whether a field exists", Hashes.reading(Hashes::hexists));
         add("hlen", 2, READ, 1, "Returns the number of fields", Hashes.reading(Hashes::hlen));
         add("hstrlen", 3, READ, 1, "Returns the length of a field's value", Hashes.reading(Hashes::hstrlen));
+        add("hscan", -3, READ, 1, "Returns the matching fields and their values", Hashes::hscan);
+        add("hincrbyfloat", 4, WRITE, 1, "Adds to the number in a field", Floats::hincrbyfloat);
         add("hset", -4, WRITE, 1, "Sets fields, all of them atomically", Hashes::hset);
         add("hmset", -4, WRITE, 1, "Sets fields, all of them atomically", Hashes::hset);
         add("hsetnx", 4, WRITE, 1, "Sets a field if it does not exist", Hashes::hsetnx);
@@ -85,12 +94,27 @@ final class CommandTable {
         add("expireat", -3, WRITE, 1, seconds, a -> Writes.expire(a, Unit.EXAT));
         add("pexpireat", -3, WRITE, 1, millis, a -> Writes.expire(a, Unit.PXAT));
         add("persist", 2, WRITE, 1, "Removes the time to live", Writes::persist);
+        add("rename", 3, WRITE, 2, "Copies a key and then deletes it", Rename::plan);
     }
 
     private void addHomes(HomeCommands homes) {
         add("foreshard.home", -2, SCAN, 1, "Returns the partition that owns a key", homes::home);
         add("foreshard.signup", 2, WRITE, 1, "Gives a new customer of a table group a home", homes::signUp);
         add("foreshard.access", 4, READ, 1, "Logs an access made at the partition", homes::access);
+    }
+
+    private void addTransactions(boolean asBatch) {
+        answer("multi", 1, CONNECTION, "Starts a transaction", (a, s) -> Transactions.multi(s, asBatch));
+        add("exec", 1, CONNECTION, 0, "Executes a transaction, atomically per key", Transactions::exec);
+        answer("discard", 1, CONNECTION, "Discards a transaction", Transactions::discard);
+        add("watch", -2, READ, -1, "Makes the next transaction depend on one key being unchanged", Transactions::watch);
+        answer("unwatch", 1, CONNECTION, "Forgets the watched key", Transactions::unwatch);
+    }
+
+    private void addScripts(Scripts scripts) {
+        add("eval", -3, SCRIPT, 0, "Runs a Lua script on one key, atomically", scripts::eval);
+        add("evalsha", -3, SCRIPT, 0, "Runs a cached Lua script on one key, atomically", scripts::eval);
+        add("script", -2, SCRIPT, 0, "Loads, looks up or forgets cached scripts", scripts::script);
     }
 
     private void addConnection() {
@@ -113,6 +137,12 @@ final class CommandTable {
         Answerer info = (a, s) -> new Reply.Verbatim(services.info().apply(a.wordsFrom(1)));
         answer("command", -1, CONNECTION, "Returns information about commands", command);
         answer("info", -1, CONNECTION, "Returns information about the server", info);
+        answer(
+                "time",
+                1,
+                CONNECTION,
+                "Returns the time of this sidecar",
+                (a, s) -> ConnectionCommands.time(services.clock().instant()));
         answer("slowlog", -2, CONNECTION, "Returns the latest slow commands", services.slowLog()::command);
     }
 
@@ -125,7 +155,7 @@ final class CommandTable {
         add(name, arity, flags, 0, summary, a -> new Plan.Answer(answerer.answer(a, a.session())));
     }
 
-    /** @param lastKey 0 for no key, 1 for the first argument only, -1 for all arguments */
+    /** @param lastKey 0 for no key, 1 or 2 for so many arguments, -1 for all arguments */
     private void add(String name, int arity, List<String> flags, int lastKey, String summary, Command.Planner planner) {
         int one = lastKey == 0 ? 0 : 1;
         commands.put(name, new Command(name, arity, flags, one, lastKey, one, group, summary, planner));

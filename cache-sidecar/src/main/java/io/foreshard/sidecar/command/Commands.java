@@ -3,8 +3,8 @@ package io.foreshard.sidecar.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.sidecar.items.Listings;
-import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -24,9 +24,7 @@ public final class Commands {
     /** First words of HTTP, which a browser sends; Redis closes the connection as well. */
     private static final Set<String> HTTP = Set.of("post", "host:");
 
-    private static final Reply NO_AUTH = new Reply.Failure("NOAUTH Authentication required.");
-    private static final Reply NO_PERMISSION =
-            new Reply.Failure("NOPERM this user has no permissions to access one of the keys used as arguments");
+    private static final String NO_AUTH = "NOAUTH Authentication required.";
 
     private final CommandTable table;
     private final Command get;
@@ -36,13 +34,16 @@ public final class Commands {
      * What commands need that are not about items.
      *
      * @param info returns the text of INFO for the requested sections
+     * @param multiAsBatch whether MULTI may write several keys
      */
     public record Services(
             Function<List<String>, String> info,
             KeySpace keys,
             Listings listings,
             HomeCommands homes,
-            SlowLog slowLog) {}
+            SlowLog slowLog,
+            InstantSource clock,
+            boolean multiAsBatch) {}
 
     public Commands(Services services) {
         this.keys = services.keys();
@@ -67,48 +68,48 @@ public final class Commands {
     /** @param request the command's name and its arguments, at least the name */
     public Plan plan(byte[][] request, Session session, long nowMillis) {
         Command command = find(request);
-        if (command == null) {
-            return unlisted(request, session);
-        }
-        Reply refusal = refusal(command, request, session);
-        if (refusal != null) {
-            return new Plan.Answer(refusal);
-        }
+        Transaction open = session.transaction();
         try {
-            return command.planner().plan(new Arguments(request, session, keys));
+            if (command == null) {
+                return unlisted(request, session);
+            }
+            check(command, request, session);
+            Arguments arguments = new Arguments(request, session, keys);
+            return open == null || Transactions.isNeverQueued(command)
+                    ? command.planner().plan(arguments)
+                    : open.queue(command, arguments);
         } catch (CommandException e) {
+            if (open != null) {
+                open.abort(e.reply());
+            }
             return new Plan.Answer(e.reply());
         }
     }
 
-    private static Plan unlisted(byte[][] request, Session session) {
+    private static Plan unlisted(byte[][] request, Session session) throws CommandException {
         String name = lowerCaseName(request);
         if (HTTP.contains(name)) {
             return new Plan.Disconnect();
         }
-        if (!Transactions.NAMES.contains(name)) {
-            return new Plan.Answer(MissingCommands.refusal(name)
-                    .map(refusal -> session.user().isEmpty() ? NO_AUTH : refusal)
-                    .orElseGet(() -> unknown(request)));
-        }
-        return new Plan.Answer(session.user().isEmpty() ? NO_AUTH : Transactions.answer(name, session));
+        throw new CommandException(MissingCommands.refusal(name)
+                .map(refusal -> session.user().isEmpty() ? NO_AUTH : refusal)
+                .orElseGet(() -> unknown(request)));
     }
 
-    private static @Nullable Reply refusal(Command command, byte[][] request, Session session) {
+    private static void check(Command command, byte[][] request, Session session) throws CommandException {
         if (!command.accepts(request.length)) {
-            return CommandException.wrongArity(command.name()).reply();
+            throw CommandException.wrongArity(command.name());
         }
         if (session.mayTouchEverything()) {
-            return null;
+            return;
         }
         Optional<User> user = session.user();
-        if (user.isEmpty()) {
-            return command.isOpenToAll() ? null : NO_AUTH;
+        if (user.isEmpty() && !command.isOpenToAll()) {
+            throw new CommandException(NO_AUTH);
         }
-        if (!command.isAllowed(user.get(), request)) {
-            return NO_PERMISSION;
+        if (user.isPresent() && !command.isAllowed(user.get(), request)) {
+            throw CommandException.noPermission();
         }
-        return session.isInTransaction() ? Transactions.within(command.name()) : null;
     }
 
     private @Nullable Command find(byte[][] request) {
@@ -116,7 +117,7 @@ public final class Commands {
     }
 
     /** Redis's own words, since some clients parse them. */
-    private static Reply unknown(byte[][] request) {
+    private static String unknown(byte[][] request) {
         StringBuilder arguments = new StringBuilder();
         for (int i = 1; i < request.length && arguments.length() < MAX_ECHOED; i++) {
             arguments
@@ -124,8 +125,7 @@ public final class Commands {
                     .append(cut(request[i], MAX_ECHOED - arguments.length()))
                     .append("' ");
         }
-        return new Reply.Failure(
-                "ERR unknown command '" + cut(request[0], MAX_ECHOED) + "', with args beginning with: " + arguments);
+        return "ERR unknown command '" + cut(request[0], MAX_ECHOED) + "', with args beginning with: " + arguments;
     }
 
     private static String cut(byte[] text, int length) {

@@ -2,14 +2,26 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.sidecar.resp.Reply;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Commands about the connection itself. */
 final class ConnectionCommands {
 
     /** The server version that clients judge our abilities by. */
     static final String VERSION = "7.0.15";
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "save",
+            "",
+            "appendonly",
+            "no",
+            "databases",
+            Integer.toString(ClientKey.DATABASES),
+            "maxmemory-policy",
+            "noeviction");
 
     private ConnectionCommands() {}
 
@@ -25,6 +37,11 @@ final class ConnectionCommands {
         return database >= 0 && database < ClientKey.DATABASES
                 ? session.select((int) database)
                 : new Reply.Failure("ERR DB index is out of range");
+    }
+
+    static Reply time(Instant now) {
+        return Replies.array(
+                List.of(now.getEpochSecond(), now.getNano() / 1000L), part -> Reply.Bulk.of(part.toString()));
     }
 
     static Reply auth(Arguments arguments, Session session) throws CommandException {
@@ -116,9 +133,9 @@ final class ConnectionCommands {
         List<Reply> pairs = new ArrayList<>();
         for (int i = 2; i < arguments.count(); i++) {
             String name = arguments.word(i);
-            if (name.equals("save") || name.equals("appendonly")) {
+            if (SETTINGS.containsKey(name)) {
                 pairs.add(Reply.Bulk.of(name));
-                pairs.add(Reply.Bulk.of(name.equals("save") ? "" : "no"));
+                pairs.add(Reply.Bulk.of(SETTINGS.get(name)));
             }
         }
         return new Reply.Pairs(pairs);

@@ -6,9 +6,11 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Commands about hashes. A hash is one item: it is cached, written and moved as a whole, its fields in the order of their bytes. */
 final class Hashes {
@@ -59,6 +61,21 @@ final class Hashes {
     static Reply hstrlen(Arguments arguments, Map<Bytes, Bytes> fields) {
         return new Reply.Amount(
                 fields.getOrDefault(arguments.bytes(2), Bytes.EMPTY).length());
+    }
+
+    /** A hash is read as a whole, so its first page is its last, as for a small hash in Redis. */
+    static Plan hscan(Arguments arguments) throws CommandException {
+        long unused = Scans.cursor(arguments.text(2));
+        KeyPattern pattern = Scans.options(arguments, 3).pattern();
+        return reading((same, fields) -> {
+                    List<Reply> found = fields.entrySet().stream()
+                            .filter(field -> pattern.matches(field.getKey()))
+                            .flatMap(field ->
+                                    Stream.<Reply>of(new Reply.Bulk(field.getKey()), new Reply.Bulk(field.getValue())))
+                            .toList();
+                    return new Reply.Array(List.of(Reply.Bulk.of("0"), new Reply.Array(found)));
+                })
+                .plan(arguments);
     }
 
     /** HSET, and HMSET, which has another answer. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 /** The commands of Redis 7.0 that applications use and the sidecar lacks, each with the reason. Their names are a bounded set, so metrics can count them. */
 final class MissingCommands {
 
-    private static final Map<String, Reply> REFUSALS = new HashMap<>();
+    private static final Map<String, String> REFUSALS = new HashMap<>();
 
     static {
         add(
@@ -38,22 +38,19 @@ final class MissingCommands {
                 "copy move msetnx renamenx");
         add(
                 "docs/redis-clients.md lists the commands of the sidecar",
-                "dump eval eval_ro evalsha evalsha_ro expiretime fcall fcall_ro function getrange hrandfield lcs pexpiretime restore script setrange substr touch wait");
+                "dump eval_ro evalsha_ro expiretime fcall fcall_ro function getrange hrandfield lcs pexpiretime restore setrange substr touch wait");
     }
 
     private MissingCommands() {}
 
     private static void add(String why, String names) {
         for (String name : names.split(" ", -1)) {
-            REFUSALS.put(
-                    name,
-                    CommandException.unsupported("unknown command '" + name + "': " + why)
-                            .reply());
+            REFUSALS.put(name, Reply.Failure.UNSUPPORTED + "unknown command '" + name + "': " + why);
         }
     }
 
     /** @param name in lower case */
-    static Optional<Reply> refusal(String name) {
+    static Optional<String> refusal(String name) {
         return Optional.ofNullable(REFUSALS.get(name));
     }
 }

@@ -1,16 +1,26 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Mutation;
+import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WritePath;
+import io.foreshard.sidecar.items.Written;
 import io.foreshard.sidecar.resp.Reply;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What a command has to do. Immutable. */
 public sealed interface Plan {
+
+    /** The keys that it reads or writes; a key may occur twice. */
+    default List<Key> keys() {
+        return List.of();
+    }
 
     /**
      * Known without reading any item.
@@ -38,7 +48,66 @@ public sealed interface Plan {
         public Write {
             changes = List.copyOf(changes);
         }
+
+        @Override
+        public List<Key> keys() {
+            return changes.stream().map(WritePath.Change::key).toList();
+        }
     }
+
+    /**
+     * Reads and changes one key atomically.
+     *
+     * @param work may run several times and on any thread
+     * @param heldBytes the memory that it holds beside its request
+     */
+    record Update(Key key, Function<Draft, Reply> work, long heldBytes) implements Plan {
+        public Update(Key key, Function<Draft, Reply> work) {
+            this(key, work, 0);
+        }
+
+        @Override
+        public List<Key> keys() {
+            return List.of(key);
+        }
+    }
+
+    /**
+     * Several operations on these keys, each of which is atomic.
+     *
+     * @param heldBytes the memory that it holds beside its request
+     */
+    record Steps(List<Key> keys, Function<Items, CompletableFuture<Reply>> run, long heldBytes) implements Plan {
+        public Steps {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    /** What {@link Steps} are made of. Results fail with {@link HomeException}. */
+    interface Items {
+        /** Reads strictly. */
+        CompletableFuture<ItemCopy> read(Key key);
+
+        CompletableFuture<Written> write(Key key, Mutation mutation);
+
+        CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work);
+    }
+
+    /** Carries out a plan that has no other key than that of the draft. */
+    default Reply runOn(Draft draft) {
+        if (this instanceof Read read) {
+            return read.answer().of(Collections.nCopies(read.keys().size(), draft.copy()), draft.nowMillis());
+        }
+        if (this instanceof Write write) {
+            List<Mutation.Reply> replies = new ArrayList<>();
+            write.changes().forEach(change -> replies.add(draft.apply(change.mutation())));
+            return write.answer().of(replies);
+        }
+        return this instanceof Update update ? update.work().apply(draft) : ((Answer) this).reply();
+    }
+
+    /** Work without any key that is too slow for an event loop. */
+    record Computation(Supplier<Reply> work) implements Plan {}
 
     /** Anything else that takes time, without keys. May fail as a read does. */
     record Inquiry(Supplier<CompletableFuture<Reply>> answer) implements Plan {}

@@ -2,16 +2,22 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Redis's replies for the answers of homes and caches. */
-final class Replies {
+public final class Replies {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
     static final Reply WRONG_TYPE =
             new Reply.Failure("WRONGTYPE Operation against a key holding the wrong kind of value");
@@ -35,6 +41,20 @@ final class Replies {
         return new Reply.Pairs(pairs);
     }
 
+    /** The bytes that a reply takes on the wire, roughly. */
+    static long sizeOf(Reply reply) {
+        List<Reply> parts = List.of();
+        if (reply instanceof Reply.Array array) {
+            parts = array.elements();
+        } else if (reply instanceof Reply.Pairs pairs) {
+            parts = pairs.keysAndValues();
+        }
+        long own = reply instanceof Reply.Bulk bulk ? bulk.value().length() : 0;
+        return Reply.BULK_FRAME
+                + own
+                + parts.stream().mapToLong(Replies::sizeOf).sum();
+    }
+
     static Reply failure(Mutation.Failure failure) {
         return switch (failure) {
             case WRONG_TYPE -> WRONG_TYPE;
@@ -42,6 +62,17 @@ final class Replies {
             case OVERFLOW -> new Reply.Failure("ERR increment or decrement would overflow");
             case TOO_LARGE -> new Reply.Failure("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         };
+    }
+
+    /** The error for an operation that has failed. */
+    public static Reply failed(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof HomeException) {
+            return new Reply.Failure(String.valueOf(cause.getMessage()));
+        }
+        LOG.error("a command failed", cause);
+        return new Reply.Failure("ERR internal error; see the sidecar's log");
     }
 
     /** Any answer of a home, with the command's own words for "done" and "not performed". */

@@ -21,7 +21,8 @@ public final class Session {
     private String name = "";
     private boolean strict;
     private boolean everything;
-    private boolean transaction;
+    private @Nullable Transaction transaction;
+    private @Nullable Watch watch;
     private int protocol = 2;
     private int database;
 
@@ -33,12 +34,20 @@ public final class Session {
         users.anonymous().ifPresent(this::become);
     }
 
+    /** A session of the same user and database. */
+    Session copy() {
+        Session copy = new Session(id, remoteAddress, users);
+        user().ifPresent(copy::become);
+        copy.database = database;
+        return copy;
+    }
+
     /** As if it had just connected. */
     Reply reset() {
         user = null;
         everything = false;
         strict = false;
-        transaction = false;
+        endTransaction();
         name = "";
         protocol = 2;
         database = 0;
@@ -57,23 +66,43 @@ public final class Session {
         return Optional.ofNullable(user);
     }
 
-    /** Whether no command needs a check: the user may access every key, and no transaction is open. */
-    public boolean mayTouchEverything() {
-        return everything && !transaction;
+    /** Whether the user may access every key. */
+    boolean mayTouchEverything() {
+        return everything;
     }
 
-    /** Between MULTI and EXEC. */
-    boolean isInTransaction() {
+    /** What is queued between MULTI and EXEC; null at other times. */
+    @Nullable
+    Transaction transaction() {
         return transaction;
     }
 
-    void inTransaction(boolean open) {
-        transaction = open;
+    void begin(Transaction opened) {
+        transaction = opened;
     }
 
-    /** Whether reads go to the home. */
+    /** Forgets the watched key too. */
+    void endTransaction() {
+        transaction = null;
+        watch = null;
+    }
+
+    /** The memory that the queued commands hold. */
+    public long queuedBytes() {
+        return transaction == null ? 0 : transaction.bytes();
+    }
+
+    Optional<Watch> watch() {
+        return Optional.ofNullable(watch);
+    }
+
+    void watch(Watch started) {
+        watch = started;
+    }
+
+    /** Whether reads go to the home. They do while a key is watched: a cached value may be older than the version that WATCH has seen. */
     public boolean isStrict() {
-        return strict;
+        return strict || watch != null;
     }
 
     /** 2 or 3. */

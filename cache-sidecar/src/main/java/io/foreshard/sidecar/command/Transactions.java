@@ -1,48 +1,79 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/**
- * MULTI and its companions, which are not supported and not in the table. Many clients send a whole transaction without waiting: if MULTI
- * alone were refused, the rest would be carried out without a transaction. So MULTI opens one, every command in it is refused, and EXEC
- * reports that nothing was done.
- */
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 final class Transactions {
 
-    static final Set<String> NAMES = Set.of("multi", "exec", "discard", "watch", "unwatch");
+    static final String ONE_WATCHED_KEY =
+            "WATCH takes one key, and its transaction may use only that key, because keys may live in different regions";
 
-    private static final String WHY = "transactions are not supported: their items may live in different regions."
-            + " Every command is atomic by itself";
-    private static final Reply REFUSED = CommandException.unsupported(WHY).reply();
-    private static final Reply ABORTED = new Reply.Failure("EXECABORT Nothing was done, since " + WHY);
+    private static final Set<String> NEVER_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
 
     private Transactions() {}
 
-    /** @param name one of {@link #NAMES} */
-    static Reply answer(String name, Session session) {
-        boolean open = session.isInTransaction();
-        return switch (name) {
-            case "multi" -> {
-                session.inTransaction(true);
-                yield open ? new Reply.Failure("ERR MULTI calls can not be nested") : Reply.OK;
-            }
-            case "exec" -> {
-                session.inTransaction(false);
-                yield open ? ABORTED : new Reply.Failure("ERR EXEC without MULTI");
-            }
-            case "discard" -> {
-                session.inTransaction(false);
-                yield open ? Reply.OK : new Reply.Failure("ERR DISCARD without MULTI");
-            }
-            case "watch" -> REFUSED;
-            default -> Reply.OK; // UNWATCH: there is nothing to forget
-        };
+    static boolean isNeverQueued(Command command) {
+        return NEVER_QUEUED.contains(command.name());
     }
 
-    /** The answer to a command between MULTI and EXEC, or null if it is carried out even there. */
-    static @Nullable Reply within(String name) {
-        return name.equals("quit") || name.equals("reset") ? null : REFUSED;
+    /** @param asBatch whether it may write several keys */
+    static Reply multi(Session session, boolean asBatch) {
+        if (session.transaction() != null) {
+            return new Reply.Failure("ERR MULTI calls can not be nested");
+        }
+        session.begin(new Transaction(session.watch(), asBatch));
+        return Reply.OK;
+    }
+
+    static Plan exec(Arguments arguments) throws CommandException {
+        return end(arguments).plan();
+    }
+
+    static Reply discard(Arguments arguments, Session session) throws CommandException {
+        Transaction unused = end(arguments);
+        return Reply.OK;
+    }
+
+    private static Transaction end(Arguments arguments) throws CommandException {
+        Transaction open = arguments.session().transaction();
+        if (open == null) {
+            throw new CommandException("ERR " + arguments.command().toUpperCase(Locale.ROOT) + " without MULTI");
+        }
+        arguments.session().endTransaction();
+        return open;
+    }
+
+    static Plan watch(Arguments arguments) throws CommandException {
+        Session session = arguments.session();
+        if (session.transaction() != null) {
+            return new Plan.Answer(new Reply.Failure("ERR WATCH inside MULTI is not allowed"));
+        }
+        List<Key> keys = arguments.keysFrom(1);
+        boolean isFirst = session.watch().isEmpty();
+        Watch watch = session.watch().orElseGet(() -> new Watch(keys.get(0)));
+        session.watch(watch);
+        if (!keys.stream().allMatch(watch.key()::equals)) {
+            watch.markBroken();
+            throw CommandException.unsupported(ONE_WATCHED_KEY);
+        }
+        if (!isFirst) {
+            return new Plan.Answer(Reply.OK);
+        }
+        return new Plan.Read(List.of(watch.key()), (copies, now) -> {
+            watch.saw(copies.get(0));
+            return Reply.OK;
+        });
+    }
+
+    /** Within a transaction it has no effect, as in Redis. */
+    static Reply unwatch(Arguments arguments, Session session) {
+        if (session.transaction() == null) {
+            session.endTransaction();
+        }
+        return Reply.OK;
     }
 }

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  * A user, and the keys it may access. Immutable.
  *
  * @param strict whether its connections start in READWRITE mode
+ * @param scripts whether it may run scripts
  */
-record User(String name, boolean strict, List<Keys> keys) {
+record User(String name, boolean strict, boolean scripts, List<Keys> keys) {
 
     private static final String READ_ONLY = "%R~";
 
@@ -44,8 +45,9 @@ record User(String name, boolean strict, List<Keys> keys) {
         keys = List.copyOf(keys);
     }
 
-    static User of(String name, boolean strict, List<String> keyPatterns) {
-        return new User(name, strict, keyPatterns.stream().map(Keys::parse).toList());
+    static User of(String name, boolean strict, boolean scripts, List<String> keyPatterns) {
+        return new User(
+                name, strict, scripts, keyPatterns.stream().map(Keys::parse).toList());
     }
 
     boolean mayTouchEverything() {

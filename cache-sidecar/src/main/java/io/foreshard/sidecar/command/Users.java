@@ -30,9 +30,11 @@ public final class Users {
 
     /** Those of the configuration; without any, everybody is the unrestricted default user. */
     public static Users of(SidecarSettings settings) {
-        Users result = new Users(User.of("default", settings.defaultMode() == Mode.STRICT, List.of("*")));
+        Users result = new Users(User.of("default", settings.defaultMode() == Mode.STRICT, true, List.of("*")));
         settings.users().forEach((name, user) -> {
-            result.users.put(name, User.of(user.name(), settings.modeOf(user) == Mode.STRICT, user.keyPatterns()));
+            result.users.put(
+                    name,
+                    User.of(user.name(), settings.modeOf(user) == Mode.STRICT, user.scripts(), user.keyPatterns()));
             result.passwords.put(name, user.password());
         });
         result.refresh();

@@ -43,6 +43,12 @@ final class Writes {
         return one(arguments, put(arguments, 3, expiry, Condition.ALWAYS), Reply.OK, Reply.NULL);
     }
 
+    static Plan getset(Arguments arguments) throws CommandException {
+        ItemValue value = new ItemValue.StringValue(arguments.bytes(2));
+        return one(
+                arguments, new Mutation.Put(value, new Expiry.Never(), Condition.ALWAYS, true), Reply.NULL, Reply.NULL);
+    }
+
     static Plan setnx(Arguments arguments) throws CommandException {
         Mutation put = put(arguments, 2, new Expiry.Never(), Condition.IF_ABSENT);
         return one(arguments, put, Reply.ONE, Reply.ZERO);

@@ -35,9 +35,12 @@ public sealed interface Reply {
         /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
         public static final String UNSUPPORTED = "UNSUPPORTED ";
 
+        public static final String NO_SCRIPTS =
+                "NOPERM this user may not run scripts; grant that with sidecar.users.NAME.scripts: true";
+
         /** Whether the sidecar refuses what Redis would do. */
         public boolean isRefusal() {
-            return text.startsWith(UNSUPPORTED);
+            return text.startsWith(UNSUPPORTED) || text.equals(NO_SCRIPTS);
         }
 
         @Override
@@ -84,6 +87,14 @@ public sealed interface Reply {
         @Override
         public void write(ByteBuf out, int protocol) {
             ByteBufUtil.writeAscii(out, protocol < 3 ? "$-1\r\n" : "_\r\n");
+        }
+    }
+
+    /** What EXEC answers if a watched key has changed. */
+    record NullArray() implements Reply {
+        @Override
+        public void write(ByteBuf out, int protocol) {
+            ByteBufUtil.writeAscii(out, protocol < 3 ? "*-1\r\n" : "_\r\n");
         }
     }
 

@@ -2,12 +2,15 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.core.store.Mutation;
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.CrowdedCustomers;
-import io.foreshard.sidecar.items.HomeException;
+import io.foreshard.sidecar.items.Draft;
 import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.items.Updates;
 import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.items.WriteSequence;
 import io.foreshard.sidecar.items.Written;
@@ -16,28 +19,26 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries plans out, and logs every item accessed. Thread-safe; nothing blocks. */
 public final class CommandRunner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CommandRunner.class);
-
     private final ReadPath reads;
     private final WritePath writes;
+    private final Updates updates;
     private final RequestLog log;
     private final InstantSource clock;
     private final long maxReplyBytes;
     private final CrowdedCustomers crowded = new CrowdedCustomers();
 
-    public CommandRunner(ReadPath reads, WritePath writes, RequestLog log, InstantSource clock, long maxReplyBytes) {
+    public CommandRunner(ReadPath reads, WritePath writes, Updates updates, RequestLog log, long maxReplyBytes) {
+        this.updates = updates;
         this.reads = reads;
         this.writes = writes;
         this.log = log;
-        this.clock = clock;
+        this.clock = writes.clock();
         this.maxReplyBytes = maxReplyBytes;
     }
 
@@ -63,10 +64,62 @@ public final class CommandRunner {
             read(read, slot.strict, slot.startedNanos, receiver);
         } else if (slot.plan instanceof Plan.Write write) {
             write(write, sequence, slot.startedNanos, receiver);
+        } else if (slot.plan instanceof Plan.Update update) {
+            answer(new LoggedItems(sequence, slot.startedNanos).update(update.key(), update.work()), receiver);
+        } else if (slot.plan instanceof Plan.Steps steps) {
+            answer(steps.run().apply(new LoggedItems(sequence, slot.startedNanos)), receiver);
+        } else if (slot.plan instanceof Plan.Computation computation) {
+            answer(updates.compute(computation.work()), receiver);
         } else if (slot.plan instanceof Plan.Inquiry inquiry) {
-            var unused = inquiry.answer()
-                    .get()
-                    .whenComplete((reply, failure) -> receiver.reply(failure == null ? reply : failed(failure), null));
+            answer(inquiry.answer().get(), receiver);
+        }
+    }
+
+    private static void answer(CompletableFuture<Reply> result, Receiver receiver) {
+        var unused = result.whenComplete(
+                (reply, failure) -> receiver.reply(failure == null ? reply : Replies.failed(failure), null));
+    }
+
+    /** The operations of one command. */
+    private final class LoggedItems implements Plan.Items {
+
+        private final WriteSequence sequence;
+        private final long startedNanos;
+
+        LoggedItems(WriteSequence sequence, long startedNanos) {
+            this.sequence = sequence;
+            this.startedNanos = startedNanos;
+        }
+
+        @Override
+        public CompletableFuture<ItemCopy> read(Key key) {
+            return reads.read(List.of(key), true).get(0).thenApply(served -> {
+                log.read(served.copy(), served.tier(), System.nanoTime() - startedNanos);
+                return served.copy();
+            });
+        }
+
+        @Override
+        public CompletableFuture<Written> write(Key key, Mutation mutation) {
+            return writes.write(List.of(new WritePath.Change(key, mutation)), sequence)
+                    .get(0)
+                    .thenApply(written -> {
+                        log(sizeOf(mutation), written, System.nanoTime() - startedNanos);
+                        return written;
+                    });
+        }
+
+        @Override
+        public CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work) {
+            return updates.update(key, work).thenApply(done -> {
+                long nanos = System.nanoTime() - startedNanos;
+                Served read = done.read();
+                done.written()
+                        .ifPresentOrElse(
+                                written -> log(read.copy().size(), written, nanos),
+                                () -> log.read(read.copy(), read.tier(), nanos));
+                return done.reply();
+            });
         }
     }
 
@@ -74,7 +127,7 @@ public final class CommandRunner {
         List<? extends CompletableFuture<Served>> results = reads.read(plan.keys(), strict);
         var unused = all(results).whenComplete((done, failure) -> {
             if (failure != null) {
-                receiver.reply(failed(failure), null);
+                receiver.reply(Replies.failed(failure), null);
                 return;
             }
             Served first = results.get(0).join();
@@ -109,16 +162,19 @@ public final class CommandRunner {
             for (int i = 0; i < results.size(); i++) {
                 if (!results.get(i).isCompletedExceptionally()) {
                     Written written = results.get(i).join();
-                    log(plan.changes().get(i).mutation(), written, nanos);
+                    log(sizeOf(plan.changes().get(i).mutation()), written, nanos);
                     replies.add(written.reply());
                 }
             }
-            receiver.reply(failure == null ? plan.answer().of(replies) : failed(failure), null);
+            receiver.reply(failure == null ? plan.answer().of(replies) : Replies.failed(failure), null);
         });
     }
 
-    private void log(Mutation mutation, Written written, long nanos) {
-        long bytes = mutation instanceof Mutation.Put put ? put.value().size() : 0;
+    private static long sizeOf(Mutation mutation) {
+        return mutation instanceof Mutation.Put put ? put.value().size() : 0;
+    }
+
+    private void log(long bytes, Written written, long nanos) {
         Tier tier = writes.homes().tierOf(written.home().partition());
         log.written(written.key(), tier, bytes, nanos);
         crowded.note(written);
@@ -128,15 +184,5 @@ public final class CommandRunner {
         return results.size() == 1
                 ? results.get(0)
                 : CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]));
-    }
-
-    private static Reply failed(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof HomeException) {
-            return new Reply.Failure(String.valueOf(cause.getMessage()));
-        }
-        LOG.error("a command failed", cause);
-        return new Reply.Failure("ERR internal error; see the sidecar's log");
     }
 }

@@ -272,7 +272,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Large requests that have arrived in part share a bound with those of all other connections. */
     private void account() {
-        long bytes = parser.heldBytes() + (in == null ? 0 : in.readableBytes());
+        long bytes = parser.heldBytes() + session.queuedBytes() + (in == null ? 0 : in.readableBytes());
         if (bytes == 0 && unfinished == 0) {
             return;
         }

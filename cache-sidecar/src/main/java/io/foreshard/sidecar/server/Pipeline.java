@@ -2,7 +2,6 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.Key;
-import io.foreshard.sidecar.items.WritePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of one connection that are in work, in the order of their replies. A pipelined connection sees what it would see one command at a time, but
- * commands on different keys run in parallel. Of those on the same key a read waits for the one before it, and a write for reads; writes are started in their
+ * commands on different keys run in parallel. Of those on the same key a read waits for the one before it, and so do scripts and transactions, and a write waits for all of those; writes are started in their
  * order without waiting, since {@link io.foreshard.sidecar.items.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
  * it. Belongs to the event loop.
  */
@@ -50,9 +49,11 @@ final class Pipeline {
 
     /** Whether a command with this plan may be added now; else nothing after it may be either. */
     boolean mayAdd(Plan plan) {
-        return slots.isEmpty()
-                || plan instanceof Plan.Answer
-                || ((plan instanceof Plan.Read || plan instanceof Plan.Write) && !exclusive && !isFull());
+        return slots.isEmpty() || plan instanceof Plan.Answer || (hasKeys(plan) && !exclusive && !isFull());
+    }
+
+    private static boolean hasKeys(Plan plan) {
+        return !(plan instanceof Plan.Inquiry || plan instanceof Plan.Computation || plan instanceof Plan.Disconnect);
     }
 
     /** It is started by {@link #pollReady}, or has its reply already. */
@@ -61,18 +62,14 @@ final class Pipeline {
         if (slot.plan instanceof Plan.Answer) {
             return;
         }
-        if (slot.plan instanceof Plan.Read read) {
-            for (Key key : read.keys()) {
-                queue(slot, key);
-            }
-        } else if (slot.plan instanceof Plan.Write write) {
-            for (WritePath.Change change : write.changes()) {
-                queue(slot, change.key());
-            }
-            changes += write.changes().size();
-            writeBytes += bytesOf(slot);
-        } else {
+        for (Key key : slot.keys) {
+            queue(slot, key);
+        }
+        if (!hasKeys(slot.plan)) {
             exclusive = true;
+        } else if (!(slot.plan instanceof Plan.Read)) {
+            changes += slot.keys.size();
+            writeBytes += bytesOf(slot);
         }
         if (slot.blockers == 0) {
             ready.add(slot);
@@ -100,6 +97,11 @@ final class Pipeline {
 
     private static long bytesOf(Slot slot) {
         long bytes = 0;
+        if (slot.plan instanceof Plan.Update update) {
+            bytes = update.heldBytes();
+        } else if (slot.plan instanceof Plan.Steps steps) {
+            bytes = steps.heldBytes();
+        }
         for (byte[] argument : slot.request) {
             bytes += argument.length;
         }
@@ -127,14 +129,12 @@ final class Pipeline {
 
     /** The slot has its reply. */
     void completed(Slot slot) {
-        if (slot.plan instanceof Plan.Read read) {
-            read.keys().forEach(key -> latest.remove(key, slot));
-        } else if (slot.plan instanceof Plan.Write write) {
-            write.changes().forEach(change -> latest.remove(change.key(), slot));
-            changes -= write.changes().size();
-            writeBytes -= bytesOf(slot);
-        } else {
+        slot.keys.forEach(key -> latest.remove(key, slot));
+        if (!hasKeys(slot.plan)) {
             exclusive = false;
+        } else if (!(slot.plan instanceof Plan.Read)) {
+            changes -= slot.keys.size();
+            writeBytes -= bytesOf(slot);
         }
         release(slot.afterEnd);
     }

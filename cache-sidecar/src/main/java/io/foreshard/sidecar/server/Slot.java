@@ -2,6 +2,7 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Session;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Slot {
     final byte[][] request;
 
     final Plan plan;
+    final List<Key> keys;
 
     /** Version of RESP. */
     final int protocol;
@@ -48,6 +50,7 @@ final class Slot {
         this.command = command;
         this.request = request;
         this.plan = plan;
+        this.keys = plan.keys();
         this.protocol = session.protocol();
         this.strict = session.isStrict();
         this.startedNanos = startedNanos;

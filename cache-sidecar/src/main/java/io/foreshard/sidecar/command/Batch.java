@@ -1,0 +1,95 @@
+package io.foreshard.sidecar.command;
+
+import io.foreshard.core.store.Mutation;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.WritePath;
+import io.foreshard.sidecar.resp.Reply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A transaction of unconditional writes to several keys, which is how cache libraries store many values. The changes of each key are atomic together, so no
+ * value is left without the expiry that follows it. Different keys are written independently, and a command whose key fails gets that error as its reply.
+ */
+record Batch(List<Plan> plans) {
+
+    Batch {
+        plans = List.copyOf(plans);
+    }
+
+    /** Whether the command neither reads nor has a condition, either of which a client might rely on for other keys. */
+    static boolean accepts(Plan plan) {
+        return plan instanceof Plan.Answer
+                || (plan instanceof Plan.Write write
+                        && write.changes().stream()
+                                .map(WritePath.Change::mutation)
+                                .allMatch(Batch::isUnconditional));
+    }
+
+    private static boolean isUnconditional(Mutation mutation) {
+        if (mutation instanceof Mutation.Put put) {
+            return put.condition() == Mutation.Condition.ALWAYS && !put.returnPrevious();
+        }
+        if (mutation instanceof Mutation.Expire expire) {
+            return expire.condition() == Mutation.ExpiryCondition.ALWAYS && !expire.returnValue();
+        }
+        return !(mutation instanceof Mutation.HashPut put && put.onlyIfAbsent())
+                && !(mutation instanceof Mutation.Delete delete && delete.returnPrevious());
+    }
+
+    /** One change and the home's answer to it. */
+    private record Step(Mutation mutation, CompletableFuture<Mutation.Reply> reply) {}
+
+    CompletableFuture<Reply> run(Plan.Items items) {
+        Map<Key, List<Step>> byKey = new LinkedHashMap<>();
+        List<CompletableFuture<Reply>> replies =
+                plans.stream().map(plan -> enter(plan, byKey)).toList();
+        byKey.forEach((key, steps) -> {
+            var unused = write(items, key, steps).whenComplete((answers, failure) -> {
+                for (int i = 0; i < steps.size(); i++) {
+                    if (failure == null) {
+                        steps.get(i).reply().complete(answers.get(i));
+                    } else {
+                        steps.get(i).reply().completeExceptionally(failure);
+                    }
+                }
+            });
+        });
+        return all(replies).thenApply(Reply.Array::new);
+    }
+
+    /** Adds the changes of a command to those of their keys, and returns its reply. */
+    private static CompletableFuture<Reply> enter(Plan plan, Map<Key, List<Step>> byKey) {
+        if (!(plan instanceof Plan.Write write)) {
+            return CompletableFuture.completedFuture(((Plan.Answer) plan).reply());
+        }
+        List<CompletableFuture<Mutation.Reply>> answers = new ArrayList<>();
+        for (WritePath.Change change : write.changes()) {
+            Step step = new Step(change.mutation(), new CompletableFuture<>());
+            byKey.computeIfAbsent(change.key(), key -> new ArrayList<>()).add(step);
+            answers.add(step.reply());
+        }
+        return all(answers).thenApply(write.answer()::of).exceptionally(Replies::failed);
+    }
+
+    private static CompletableFuture<List<Mutation.Reply>> write(Plan.Items items, Key key, List<Step> steps) {
+        if (steps.size() == 1) {
+            return items.write(key, steps.get(0).mutation()).thenApply(written -> List.of(written.reply()));
+        }
+        List<Mutation.Reply> ofLatestRun = new ArrayList<>();
+        return items.update(key, draft -> {
+                    ofLatestRun.clear();
+                    steps.forEach(step -> ofLatestRun.add(draft.apply(step.mutation())));
+                    return Reply.OK;
+                })
+                .thenApply(done -> ofLatestRun);
+    }
+
+    private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> parts) {
+        return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
+                .thenApply(done -> parts.stream().map(CompletableFuture::join).toList());
+    }
+}

@@ -1,0 +1,65 @@
+package io.foreshard.sidecar.command;
+
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.Mutation.Expiry;
+import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Written;
+import io.foreshard.sidecar.resp.Reply;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * RENAME, with which Spring Session changes the id of a session. The keys may have different homes, so it takes two steps: it writes the new key, and then
+ * deletes the old one if that is unchanged. A write to the old key in between is copied too. A failure may leave both keys, but never loses a write.
+ */
+record Rename(Key from, Key to, Plan.Items items) {
+
+    private static final int MAX_COPIES = 5;
+    private static final Reply NO_SUCH_KEY = new Reply.Failure("ERR no such key");
+    private static final Reply UNFINISHED = new Reply.Failure(
+            "UNKNOWN whether RENAME was completed; the new key was written, and the old one may still exist");
+
+    static Plan plan(Arguments arguments) throws CommandException {
+        Key from = arguments.key(1);
+        Key to = arguments.key(2);
+        return new Plan.Steps(List.of(from, to), items -> new Rename(from, to, items).run(), 0);
+    }
+
+    private CompletableFuture<Reply> run() {
+        return items.read(from).thenCompose(source -> {
+            if (source.value() == null || from.equals(to)) {
+                return CompletableFuture.completedFuture(source.value() == null ? NO_SUCH_KEY : Reply.OK);
+            }
+            return items.write(to, copyOf(source))
+                    .thenCompose(copy -> delete(source, copy, 1).exceptionally(failure -> UNFINISHED));
+        });
+    }
+
+    private CompletableFuture<Reply> delete(ItemCopy source, Written copy, int copies) {
+        if (!(copy.reply() instanceof Mutation.Reply.Done) || copies > MAX_COPIES) {
+            return CompletableFuture.completedFuture(UNFINISHED);
+        }
+        return items.write(from, new Mutation.IfVersion(source.version(), new Mutation.Delete(false)))
+                .thenCompose(deleted -> deleted.reply() instanceof Mutation.Reply.Done
+                        ? CompletableFuture.completedFuture(Reply.OK)
+                        : copyAgain(copy, copies));
+    }
+
+    /** If the old key is gone meanwhile, the new one stays: another RENAME of the same keys may have deleted it. */
+    private CompletableFuture<Reply> copyAgain(Written earlier, int copies) {
+        return items.read(from)
+                .thenCompose(source -> source.value() == null
+                        ? CompletableFuture.completedFuture(Reply.OK)
+                        : items.write(to, new Mutation.IfVersion(earlier.version(), copyOf(source)))
+                                .thenCompose(copy -> delete(source, copy, copies + 1)));
+    }
+
+    private static Mutation copyOf(ItemCopy source) {
+        Expiry expiry = source.expiresAtMillis() == ItemCopy.NEVER
+                ? new Expiry.Never()
+                : new Expiry.At(source.expiresAtMillis());
+        return new Mutation.Put(Objects.requireNonNull(source.value()), expiry, Mutation.Condition.ALWAYS, false);
+    }
+}

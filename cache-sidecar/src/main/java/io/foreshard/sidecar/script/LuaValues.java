@@ -1,0 +1,134 @@
+package io.foreshard.sidecar.script;
+
+import io.foreshard.core.store.Bytes;
+import io.foreshard.sidecar.resp.Reply;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import party.iroiro.luajava.Lua;
+
+/** Converts between replies and Lua's values, as Redis does for a script that speaks RESP2. Only raw accesses are used, so no code of the script runs. */
+final class LuaValues {
+
+    private static final int MAX_DEPTH = 32;
+    private static final int ELEMENT_BYTES = 64;
+
+    private final Lua lua;
+
+    /** A table can refer to one string or to itself any number of times, so a result can be far larger than the script's memory. */
+    private long remainingBytes;
+
+    /** A result is too large or too deeply nested. */
+    static final class TooLargeException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    LuaValues(Lua lua, long maxBytes) {
+        this.lua = lua;
+        this.remainingBytes = maxBytes;
+    }
+
+    /** Pushes a function that returns the reply. The binding cannot push arbitrary bytes, so they travel as Lua source in ASCII. */
+    static void pushFunctionOf(Lua lua, Reply reply) {
+        StringBuilder source = new StringBuilder("return ");
+        write(reply, source);
+        lua.load(source.toString());
+    }
+
+    private static void write(Reply reply, StringBuilder source) {
+        if (reply instanceof Reply.Bulk bulk) {
+            write(bulk.value(), source);
+        } else if (reply instanceof Reply.Amount amount) {
+            source.append(amount.value());
+        } else if (reply instanceof Reply.Simple status) {
+            write(Bytes.utf8(status.text()), source.append("{ok="));
+            source.append('}');
+        } else if (reply instanceof Reply.Failure failure) {
+            write(Bytes.utf8(failure.text()), source.append("{err="));
+            source.append('}');
+        } else if (reply instanceof Reply.Array array) {
+            write(array.elements(), source);
+        } else if (reply instanceof Reply.Pairs pairs) {
+            write(pairs.keysAndValues(), source);
+        } else {
+            source.append("false");
+        }
+    }
+
+    private static void write(List<Reply> elements, StringBuilder source) {
+        source.append('{');
+        for (Reply element : elements) {
+            write(element, source);
+            source.append(',');
+        }
+        source.append('}');
+    }
+
+    private static void write(Bytes text, StringBuilder source) {
+        source.append('"');
+        for (byte signed : text.array()) {
+            int b = signed & 0xff;
+            if (b >= ' ' && b <= '~' && b != '"' && b != '\\') {
+                source.append((char) b);
+            } else {
+                source.append('\\').append(b / 100).append(b / 10 % 10).append(b % 10);
+            }
+        }
+        source.append('"');
+    }
+
+    /** The string at this place of the stack. */
+    static byte[] bytes(Lua lua, int index) {
+        ByteBuffer content = Objects.requireNonNull(lua.toDirectBuffer(index));
+        byte[] bytes = new byte[content.remaining()];
+        content.get(bytes);
+        return bytes;
+    }
+
+    /** Takes the value from the top of the stack. */
+    Reply pop(int depth) {
+        Lua.LuaType type = Objects.requireNonNull(lua.type(-1));
+        remainingBytes -= ELEMENT_BYTES + (type == Lua.LuaType.STRING ? lua.rawLength(-1) : 0);
+        if (remainingBytes < 0 || depth > MAX_DEPTH) {
+            throw new TooLargeException();
+        }
+        Reply reply = switch (type) {
+            case STRING -> new Reply.Bulk(Bytes.wrap(bytes(lua, -1)));
+            case NUMBER -> new Reply.Amount((long) lua.toNumber(-1));
+            case BOOLEAN -> lua.toBoolean(-1) ? Reply.ONE : Reply.NULL;
+            case TABLE ->
+                line("err", depth)
+                        .<Reply>map(Reply.Failure::new)
+                        .or(() -> line("ok", depth).map(Reply.Simple::new))
+                        .orElseGet(() -> array(depth));
+            default -> Reply.NULL;
+        };
+        lua.pop(1);
+        return reply;
+    }
+
+    /** The text in a field of the table on top. A line break in it would end the reply early. */
+    private Optional<String> line(String field, int depth) {
+        lua.push(field);
+        lua.rawGet(-2);
+        if (lua.type(-1) != Lua.LuaType.STRING) {
+            lua.pop(1);
+            return Optional.empty();
+        }
+        return Optional.of(
+                ((Reply.Bulk) pop(depth)).value().utf8().replace('\r', ' ').replace('\n', ' '));
+    }
+
+    private Reply array(int depth) {
+        List<Reply> elements = new ArrayList<>();
+        lua.rawGetI(-1, 1);
+        while (!lua.isNil(-1)) {
+            elements.add(pop(depth + 1));
+            lua.rawGetI(-1, elements.size() + 1);
+        }
+        lua.pop(1);
+        return new Reply.Array(elements);
+    }
+}

@@ -1,0 +1,198 @@
+package io.foreshard.sidecar;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What scripts may not do, and what is left when they fail. {@code RedisParityIT} compares what they may do with Redis. */
+class ScriptsIT {
+
+    private static final String WRITE = "redis.call('set', KEYS[1], 'half') ";
+
+    private static ModelSidecar sidecar;
+
+    @BeforeAll
+    static void start() {
+        sidecar = new ModelSidecar(
+                List.of(ModelSidecar.EU_1),
+                Map.of(
+                        "sidecar.defaultMode",
+                        "strict",
+                        "sidecar.requestTimeout",
+                        Duration.ofMinutes(1),
+                        "shardMap.operationRetryWindow",
+                        Duration.ofMinutes(5)));
+    }
+
+    @AfterAll
+    static void stop() {
+        sidecar.close();
+    }
+
+    private static void assertFailsWithoutEffect(String error, String script) throws IOException {
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            String reply = client.call("EVAL", WRITE + script, "1", "c:k");
+
+            assertTrue(reply.startsWith("-") && reply.contains(error), script + ": " + reply);
+            assertEquals(":0\r\n", client.call("EXISTS", "c:k", "c:other"), script);
+        }
+    }
+
+    @Test
+    void a_script_that_runs_or_allocates_without_end_gets_an_error() throws IOException {
+        for (String script : List.of(
+                "while true do end",
+                "while true do pcall(function() while true do end end) end",
+                "xpcall(function() while true do end end, function() while true do end end)",
+                "local s = 'x' while true do s = s .. s end",
+                "local t = {} while true do t[#t + 1] = ('x'):rep(100000 + #t) end",
+                "return ('x'):rep(2^30)",
+                "local s = ('x'):rep(2^20) local t = {} for i = 1, 2000 do t[i] = s end return table.concat(t)",
+                "local s = ('x'):rep(2^20) local t = {} for i = 1, 2000 do t[i] = s end return t",
+                "local s = ('x'):rep(2^16) return (s:gsub('.', s))",
+                "local t = {} t[1] = t return t",
+                "return ('a'):rep(200):find(('a*'):rep(20) .. 'b')",
+                "table.insert({}, -2^31 + 1, 1)")) {
+            assertFailsWithoutEffect("UNSUPPORTED the script exceeded its limit", script);
+        }
+        assertFailsWithoutEffect("", "local function f() return 1 + f() end return f()");
+    }
+
+    @Test
+    void other_clients_are_served_while_scripts_run() throws IOException {
+        try (ModelSidecar own = new ModelSidecar(
+                        List.of(ModelSidecar.EU_1),
+                        Map.of("sidecar.defaultMode", "strict", "sidecar.requestTimeout", Duration.ofSeconds(20)));
+                RawConnection busy = new RawConnection(own.port());
+                RawConnection one = new RawConnection(own.port());
+                RawConnection two = new RawConnection(own.port())) {
+            for (int i = 0; i < 400; i++) {
+                busy.send(RawConnection.encode(List.of("EVAL", "while true do end", "1", "c:busy")));
+            }
+            busy.send(RawConnection.encode(List.of("SET", "c:busy", "finished")));
+            assertTrue(busy.reply().startsWith("-UNSUPPORTED"));
+
+            // There are two event loops, so one of these clients shares its loop with the busy one.
+            for (RawConnection client : List.of(one, two)) {
+                assertEquals(":1\r\n", client.call("EVAL", "return 1", "1", "c:free"));
+                assertEquals("$-1\r\n", client.call("GET", "c:busy"));
+            }
+        }
+    }
+
+    @Test
+    void a_script_reaches_nothing_but_its_key() throws IOException {
+        for (String name : List.of(
+                "java",
+                "os",
+                "io",
+                "debug",
+                "package",
+                "require",
+                "load",
+                "loadstring",
+                "loadfile",
+                "dofile",
+                "getfenv",
+                "setfenv",
+                "newproxy",
+                "coroutine",
+                "print",
+                "_G")) {
+            assertFailsWithoutEffect("nonexistent global variable '" + name + "'", "return " + name);
+        }
+        assertFailsWithoutEffect(
+                "UNSUPPORTED a script may use only one key", "redis.pcall('set', 'c:other', 1) return 1");
+        assertFailsWithoutEffect("UNSUPPORTED unknown command 'publish'", "redis.pcall('publish', 'a', 'b') return 1");
+        assertFailsWithoutEffect("UNSUPPORTED 'select' cannot be called", "redis.call('select', 1)");
+        assertFailsWithoutEffect("mine", "error('mine')");
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            assertTrue(
+                    client.call("EVALSHA", "f".repeat(40), "2", "c:a", "c:b").startsWith("-UNSUPPORTED"),
+                    "NOSCRIPT would make clients load it");
+            assertTrue(
+                    client.call("EVAL", "return redis.call('get', 'c:k')", "0").startsWith("-UNSUPPORTED"));
+            assertTrue(client.call("EVAL", "\033Lua", "0").contains("bytecode is not accepted"));
+            client.call("EVAL", "string.len = nil", "0");
+            assertEquals(":1\r\n", client.call("EVAL", "return string.len('a')", "0"));
+        }
+    }
+
+    @Test
+    void a_script_can_store_the_largest_value_that_a_client_may_send() throws IOException {
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            assertEquals(
+                    ":" + (8 << 20) + "\r\n",
+                    client.call(
+                            "EVAL",
+                            "redis.call('set', KEYS[1], ARGV[1]) return #redis.call('get', KEYS[1])",
+                            "1",
+                            "c:large",
+                            "v".repeat(8 << 20)));
+        }
+    }
+
+    @Test
+    void scripts_are_a_right_and_need_the_right_to_their_key() throws IOException {
+        Map<String, Object> users = Map.of(
+                "sidecar.users.alice.password",
+                "wonder",
+                "sidecar.users.bob.password",
+                "builder",
+                "sidecar.users.bob.scripts",
+                true,
+                "sidecar.users.bob.keyPatterns",
+                List.of("bob:*", "%R~shared:*"));
+        try (ModelSidecar guarded = sidecar.with(users);
+                RawConnection client = new RawConnection(guarded.port())) {
+            client.call("AUTH", "alice", "wonder");
+            assertTrue(client.call("EVAL", "return 1", "0").matches("-NOPERM .*scripts: true\r\n"));
+            assertTrue(client.call("SCRIPT", "FLUSH").startsWith("-NOPERM"));
+
+            client.call("AUTH", "bob", "builder");
+            assertEquals(":1\r\n", client.call("EVAL", "return 1", "1", "bob:a"));
+            assertTrue(client.call("EVAL", "return 1", "1", "shared:a").startsWith("-NOPERM"));
+        }
+    }
+
+    @Test
+    void scripts_on_a_hot_key_share_their_round_trips() throws IOException {
+        try (ModelSidecar distant = new ModelSidecar(
+                List.of(ModelSidecar.EU_1),
+                Map.of(
+                        "sidecar.requestTimeout",
+                        Duration.ofMinutes(1),
+                        "shardMap.operationRetryWindow",
+                        Duration.ofMinutes(5)),
+                300)) {
+            List<RawConnection> clients = new ArrayList<>();
+            for (int i = 0; i < 30; i++) {
+                clients.add(new RawConnection(distant.port()));
+            }
+            for (RawConnection client : clients) {
+                client.send(RawConnection.encode(List.of("EVAL", "return redis.call('incr', KEYS[1])", "1", "c:hot")));
+            }
+            Set<String> counts = new HashSet<>();
+            for (RawConnection client : clients) {
+                counts.add(client.reply());
+                client.close();
+            }
+
+            assertEquals(
+                    IntStream.rangeClosed(1, 30).mapToObj(i -> ":" + i + "\r\n").collect(Collectors.toSet()), counts);
+            assertTrue(distant.roundTrips.get() <= 20, "instead of 60: " + distant.roundTrips);
+        }
+    }
+}

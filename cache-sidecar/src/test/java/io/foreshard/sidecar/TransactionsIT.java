@@ -1,0 +1,143 @@
+package io.foreshard.sidecar;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What transactions do where Redis is no reference: refusals, and several sidecars that compete for a key. */
+class TransactionsIT {
+
+    private static final Map<String, Object> PATIENT = Map.of(
+            "sidecar.requestTimeout",
+            Duration.ofMinutes(1),
+            "shardMap.operationRetryWindow",
+            Duration.ofMinutes(5),
+            "sidecar.stalenessBound",
+            Duration.ofHours(1));
+
+    /** Sends all commands without waiting, as many clients do, and returns the last reply. */
+    static String last(RawConnection client, String... commands) throws IOException {
+        client.send((String.join("\r\n", commands) + "\r\n").getBytes(UTF_8));
+        String reply = "";
+        for (int i = 0; i < commands.length; i++) {
+            reply = client.reply();
+        }
+        return reply;
+    }
+
+    @Test
+    void what_cannot_be_atomic_is_refused_before_anything_is_done() throws IOException {
+        try (ModelSidecar plain = new ModelSidecar(List.of(ModelSidecar.EU_1));
+                ModelSidecar batching = plain.with(Map.of("sidecar.multiAsBatch", true));
+                RawConnection one = new RawConnection(plain.port());
+                RawConnection other = new RawConnection(batching.port())) {
+            assertTrue(last(one, "MULTI", "SET c:a 1", "SET c:b 1", "EXEC")
+                    .matches("-EXECABORT .*sidecar.multiAsBatch.*\r\n"));
+            for (String second :
+                    List.of("GET c:b", "SET c:b 1 NX", "GETDEL c:b", "LPUSH c:a 1", "SELECT 1", "RENAME c:a c:b")) {
+                assertTrue(
+                        last(other, "MULTI", "SET c:a 1", second, "EXEC")
+                                .startsWith("-EXECABORT Transaction discarded: "),
+                        second);
+            }
+            assertTrue(last(other, "WATCH c:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
+            assertTrue(
+                    last(other, "WATCH c:a c:b", "MULTI", "SET c:a 1", "EXEC").startsWith("-EXECABORT"));
+
+            assertEquals(":0\r\n", other.call("EXISTS", "c:a", "c:b"));
+        }
+    }
+
+    @Test
+    void a_watching_client_reads_no_cached_value_and_notices_an_expiry() throws IOException {
+        try (ModelSidecar here = new ModelSidecar(List.of(ModelSidecar.EU_1), PATIENT);
+                ModelSidecar there = here.with(PATIENT);
+                RawConnection watcher = new RawConnection(here.port());
+                RawConnection writer = new RawConnection(there.port())) {
+            last(watcher, "SET c:n 1", "WATCH c:n", "GET c:n");
+            writer.call("SET", "c:n", "2");
+            assertEquals("$1\r\n2\r\n", watcher.call("GET", "c:n"));
+            assertEquals("*-1\r\n", last(watcher, "MULTI", "SET c:n 3", "EXEC"));
+
+            for (int millis = 50;
+                    !last(watcher, "UNWATCH", "PSETEX c:n " + millis + " 1", "WATCH c:n", "EXISTS c:n")
+                            .equals(":1\r\n"); ) {
+                millis *= 2;
+            }
+            while (watcher.call("EXISTS", "c:n").equals(":1\r\n")) {
+                Thread.onSpinWait();
+            }
+            assertEquals("*-1\r\n", last(watcher, "MULTI", "SET c:n 3", "EXEC"));
+        }
+    }
+
+    @Test
+    void transactions_of_two_sidecars_are_never_half_done_or_done_twice() throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (ModelSidecar here = new ModelSidecar(List.of(ModelSidecar.EU_1), PATIENT, 1);
+                ModelSidecar there = here.with(PATIENT);
+                RawConnection audit = new RawConnection(here.port())) {
+            List<Callable<Void>> clients = IntStream.range(0, 8)
+                    .<Callable<Void>>mapToObj(i -> () -> {
+                        try (RawConnection client = new RawConnection(i % 2 == 0 ? here.port() : there.port())) {
+                            for (int round = 0; round < 50; round++) {
+                                String reply = last(client, "MULTI", "HINCRBY c:h a 1", "HINCRBY c:h b 1", "EXEC");
+                                assertTrue(reply.matches("\\*2\r\n(:\\d+\r\n)\\1"), reply);
+                            }
+                        }
+                        return null;
+                    })
+                    .toList();
+            for (Future<Void> client : threads.invokeAll(clients)) {
+                client.get();
+            }
+
+            assertEquals("*2\r\n$3\r\n400\r\n$3\r\n400\r\n", last(audit, "READWRITE", "HMGET c:h a b"));
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    void a_time_to_live_in_a_transaction_counts_by_the_clock_of_the_home() throws IOException {
+        try (ModelSidecar right = new ModelSidecar(List.of(ModelSidecar.EU_1));
+                ModelSidecar ahead = right.withClock(Duration.ofHours(1));
+                RawConnection writer = new RawConnection(ahead.port());
+                RawConnection reader = new RawConnection(right.port())) {
+            last(writer, "MULTI", "INCR c:n", "EXPIRE c:n 1000", "INCR c:n", "EXEC");
+
+            assertEquals("*1\r\n:3\r\n", last(writer, "MULTI", "INCR c:n", "EXEC"));
+            assertTrue(reader.call("TTL", "c:n").matches(":(1000|9\\d\\d)\r\n"));
+        }
+    }
+
+    @Test
+    void rename_loses_no_write_to_the_old_key() throws Exception {
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1, ModelSidecar.US_1), PATIENT, 2);
+                RawConnection renamer = new RawConnection(sidecar.port());
+                RawConnection writer = new RawConnection(sidecar.port())) {
+            for (int i = 0; i < 30; i++) {
+                renamer.call("HSET", "old:" + i, "a", "1");
+                renamer.send(RawConnection.encode(List.of("RENAME", "old:" + i, "new:" + i)));
+                Thread.sleep(i % 6);
+                writer.call("HSET", "old:" + i, "b", "1");
+                assertEquals("+OK\r\n", renamer.reply());
+
+                String found =
+                        last(writer, "READWRITE", "HEXISTS old:" + i + " b") + writer.call("HEXISTS", "new:" + i, "b");
+                assertTrue(found.equals(":1\r\n:0\r\n") || found.equals(":0\r\n:1\r\n"), found);
+            }
+        }
+    }
+}
