@@ -41,6 +41,16 @@ missing_to_test() {
     has_program jq || echo jq
     has_program node || echo nodejs
     has_program npm || echo npm
+    missing_frameworks
+}
+
+# The libraries that FrameworksIT runs against the sidecar.
+missing_frameworks() {
+    local package
+    for package in python3-django python3-django-redis python3-redis python3-limits ruby-actionpack ruby-activesupport ruby-redis \
+        php-cli php-redis php-illuminate-cache php-illuminate-redis php-illuminate-session; do
+        dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || echo "$package"
+    done
 }
 
 # What the README and the tutorial need beyond a stack, where there is such a package.

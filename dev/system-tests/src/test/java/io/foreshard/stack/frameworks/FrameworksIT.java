@@ -1,0 +1,185 @@
+package io.foreshard.stack.frameworks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.Region;
+import io.foreshard.servers.TemporaryFolder;
+import io.foreshard.stack.FlinkMode;
+import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Progress;
+import io.foreshard.stack.StackOptions;
+import io.foreshard.stack.StoreKind;
+import jakarta.servlet.http.Cookie;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.cache.Cache;
+import org.springframework.mock.web.MockHttpServletResponse;
+
+/**
+ * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/redis-clients.md. Each runs in both regions while its
+ * items move. The programs in other languages are in {@code src/test/resources/frameworks}; they print "move" to wait for a move of all their items.
+ */
+class FrameworksIT {
+
+    private static final Region US = new Region("us-east");
+    private static final Region EU = new Region("eu-west");
+    private static final Path PROGRAMS = Path.of("target", "frameworks");
+
+    private static TemporaryFolder folder;
+    private static LocalStack stack;
+    private static Mover mover;
+
+    @BeforeAll
+    static void start() throws Exception {
+        folder = TemporaryFolder.create("frameworks-it");
+        String rules = documentedRules();
+        stack = LocalStack.start(
+                StackOptions.defaults(folder.resolve("run")).with(options -> {
+                    options.regions = List.of(US, EU);
+                    options.roundTrips = Map.of(US, Map.of(EU, Duration.ofMillis(10)));
+                    options.store = StoreKind.MIXED;
+                    options.flink = FlinkMode.NONE;
+                    options.executors = 1;
+                    options.settings.putAll(Map.of(
+                            "sidecar.keyRules", rules,
+                            "sidecar.multiAsBatch", "true",
+                            "controlGroup.share", "0",
+                            "executor.cooldown", "10s",
+                            // Libraries do not repeat a command, so on a busy machine it must wait for a slow move.
+                            "sidecar.freezeWaitBound", "50s",
+                            "sidecar.requestTimeout", "50s",
+                            "shardMap.operationRetryWindow", "5m"));
+                }),
+                Progress.SILENT);
+        mover = new Mover(stack.configuration());
+        Files.createDirectories(PROGRAMS);
+        try (Stream<Path> files = Files.list(Path.of("src", "test", "resources", "frameworks"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, PROGRAMS.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    /** The list in the page's example, separated by commas. */
+    private static String documentedRules() throws IOException {
+        return Files.readAllLines(Path.of("../../docs/redis-clients.md")).stream()
+                .filter(line -> line.startsWith("    - \"") && line.contains("{customer}"))
+                .map(line -> line.split("\"", -1)[1])
+                .collect(Collectors.joining(","));
+    }
+
+    @AfterAll
+    static void stop() {
+        mover.close();
+        stack.close();
+        folder.close();
+    }
+
+    @BeforeEach
+    void forgetEarlierItems() {
+        mover.ignoreExisting();
+    }
+
+    /** Debian's packages are installed for Debian's own interpreters, which need not be the first on the PATH. */
+    @Test
+    void django_with_a_lock_and_a_rate_limiter() throws Exception {
+        run("/usr/bin/python3", "django_app.py");
+    }
+
+    @Test
+    void laravel() throws Exception {
+        run("/usr/bin/php", "laravel_app.php");
+    }
+
+    @Test
+    void rails() throws Exception {
+        run("/usr/bin/ruby", "rails_app.rb");
+    }
+
+    @Test
+    void connect_redis_with_a_lock_and_a_rate_limiter() throws Exception {
+        Process npm = start("npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts");
+        String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, npm.waitFor(), output);
+        run("node", "node_app.mjs");
+    }
+
+    private static Process start(String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(PROGRAMS.toFile())
+                .redirectErrorStream(true)
+                .start();
+    }
+
+    private static void run(String interpreter, String program) throws IOException, InterruptedException {
+        Process process = start(
+                interpreter, program, Integer.toString(stack.sidecarPort(US)), Integer.toString(stack.sidecarPort(EU)));
+        List<String> output = new ArrayList<>();
+        try (BufferedReader lines = process.inputReader(UTF_8);
+                Writer input = process.outputWriter(UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                output.add(line);
+                if (line.equals("move")) {
+                    mover.awaitMoves();
+                    input.append('\n').flush();
+                }
+            }
+            assertEquals(0, process.waitFor(), () -> String.join("\n", output));
+            assertTrue(output.contains("move") && output.contains("ok"), () -> String.join("\n", output));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void spring_session_with_security_and_spring_cache() throws Exception {
+        try (SpringApplication us = new SpringApplication(stack.sidecarPort(US));
+                SpringApplication eu = new SpringApplication(stack.sidecarPort(EU))) {
+            MockHttpServletResponse form = us.send("GET", "/login", Map.of());
+            Cookie anonymous = Objects.requireNonNull(form.getCookie("SESSION"));
+            Cache products = us.cache("products");
+            assertEquals("tea", products.get(1, () -> "tea"));
+            mover.awaitMoves();
+
+            MockHttpServletResponse login = eu.send(
+                    "POST", "/login", Map.of("username", "ann", "password", "secret", "_csrf", token(form)), anonymous);
+            Cookie session = Objects.requireNonNull(login.getCookie("SESSION"));
+            mover.awaitMoves();
+            assertEquals(302, us.send("GET", "/", Map.of(), anonymous).getStatus(), "the id from before the login");
+            assertEquals("hello ann", eu.send("GET", "/", Map.of(), session).getContentAsString());
+            us.send("POST", "/logout", Map.of("_csrf", token(us.send("GET", "/logout", Map.of(), session))), session);
+            assertEquals(302, eu.send("GET", "/", Map.of(), session).getStatus());
+
+            assertEquals("tea", eu.cache("products").get(1, () -> "computed again"));
+            assertTrue(eu.cache("products").invalidate());
+            assertNull(products.get(1));
+        }
+    }
+
+    private static String token(MockHttpServletResponse page) throws IOException {
+        Matcher field =
+                Pattern.compile("name=\"_csrf\"[^>]* value=\"([^\"]+)\"").matcher(page.getContentAsString());
+        assertTrue(field.find(), page.getContentAsString());
+        return field.group(1);
+    }
+}

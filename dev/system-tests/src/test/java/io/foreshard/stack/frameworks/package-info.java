@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.stack.frameworks;
+
+import org.jspecify.annotations.NullMarked;
