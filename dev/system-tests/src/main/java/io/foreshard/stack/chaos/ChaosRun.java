@@ -59,6 +59,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
         try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
                 CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
                 Residency residency = new Residency(stack, load, plan.seed(), progress::log)) {
+            load.useScripts();
             load.start(plan.clients(), plan.seed());
             Map<FaultKind, Integer> done = play(faults, residency, load);
             beforeAudit.run();

@@ -45,6 +45,7 @@ public final class CheckedLoad implements AutoCloseable {
     private final Tasks clients = new Tasks("chaos-client", MAX_CLIENTS);
     private final MigrationPressure migrations;
     private volatile boolean stopped;
+    private volatile boolean scripts;
 
     /**
      * @param historyFile gets every operation
@@ -64,6 +65,11 @@ public final class CheckedLoad implements AutoCloseable {
                 seed);
     }
 
+    /** Makes the clients that start later count with scripts and transactions too. */
+    void useScripts() {
+        scripts = true;
+    }
+
     /** @param number of connections, each with one operation after the other; in each region half of them read strictly */
     public void start(int number, long seed) {
         IntStream.range(0, number).forEach(i -> clients.start(() -> work(i, new Random(seed * 31 + i))));
@@ -74,6 +80,9 @@ public final class CheckedLoad implements AutoCloseable {
         int port = ports.get(index % ports.size());
         boolean strict = index / ports.size() % 2 == 0;
         try (SidecarConnection connection = new SidecarConnection("client-" + index, port, strict, history)) {
+            if (scripts) {
+                connection.useScripts();
+            }
             while (!stopped) {
                 boolean answered = random.nextDouble() < EXPIRING
                         ? lockOrCount(connection, random)

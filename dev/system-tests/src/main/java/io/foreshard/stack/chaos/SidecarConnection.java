@@ -3,6 +3,7 @@ package io.foreshard.stack.chaos;
 import io.foreshard.core.ItemId;
 import io.foreshard.stack.chaos.Operation.Kind;
 import io.foreshard.stack.chaos.Operation.Result;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.SetParams;
@@ -36,6 +38,8 @@ final class SidecarConnection implements AutoCloseable {
     private final History history;
     private @Nullable Jedis open;
     private long number;
+    private boolean scripts;
+    private int increments;
 
     SidecarConnection(String client, int port, boolean strict, History history) {
         this.client = client;
@@ -44,12 +48,33 @@ final class SidecarConnection implements AutoCloseable {
         this.history = history;
     }
 
+    /** From now on it also counts with scripts and transactions, which the sidecars of earlier releases refuse. */
+    void useScripts() {
+        scripts = true;
+    }
+
     /** Adds one; empty if that is not known to have happened. */
     Optional<Value> increment(ItemId counter) {
         return perform(Kind.INCR, counter.key(), "", jedis -> {
-            long count = jedis.incr(counter.key());
+            long count = increment(jedis, counter.key());
             return new Value(Long.toString(count), count);
         });
+    }
+
+    /** The script and the transaction take two steps, and leave a wrong count if only one of them is done. */
+    private long increment(Jedis jedis, String key) {
+        return switch (scripts ? increments++ % 4 : 0) {
+            case 1 ->
+                (Long) jedis.eval(
+                        "redis.call('incrby', KEYS[1], 1000) return redis.call('decrby', KEYS[1], 999)", 1, key);
+            case 3 -> {
+                jedis.sendCommand(Protocol.Command.MULTI);
+                jedis.sendCommand(Protocol.Command.INCRBY, key, "1000");
+                jedis.sendCommand(Protocol.Command.DECRBY, key, "999");
+                yield (Long) ((List<?>) jedis.sendCommand(Protocol.Command.EXEC)).get(1);
+            }
+            default -> jedis.incr(key);
+        };
     }
 
     /** Appends; empty if that is not known to have happened. */
