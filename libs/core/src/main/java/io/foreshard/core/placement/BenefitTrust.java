@@ -20,6 +20,12 @@ final class BenefitTrust {
     /** Round trips that were predicted, and saved in the ratio of all regions, before anything was seen. */
     private static final double PRIOR = 200;
 
+    /**
+     * No move weighs more than a prediction of this many times its price. A customer who was misplaced for weeks is predicted to save as much again, and a few
+     * such moves would otherwise discredit all forecasts.
+     */
+    private static final double MAX_WEIGHT_MOVES = 10;
+
     private static final double MIN = 0.2;
     private static final double MAX = 2;
 
@@ -67,6 +73,9 @@ final class BenefitTrust {
         if (stay.moved()) {
             expected = Math.max(0, stay.predictedMillis() / unit + prices.move()) / factor(stay.home());
             saved += prices.move();
+            double weight = Math.min(1, MAX_WEIGHT_MOVES * prices.move() / expected);
+            expected *= weight;
+            saved *= weight;
         }
         double kept = stay.moved() ? FADE : 1;
         all.add(expected, saved, kept);

@@ -77,6 +77,15 @@ class BenefitTrustTest {
     }
 
     @Test
+    void aFewHugePredictionsDoNotOutweighManyTrueOnes() {
+        for (int i = 0; i < 10; i++) {
+            population.learn(stay(true, predicted(1000), 0), prices);
+        }
+        moves(300, 10);
+        assertEquals(1, population.trust(US), 0.1);
+    }
+
+    @Test
     void nothingIsLearntFromMovesThatNobodyPredicted() {
         population.learn(stay(true, 0, -500 * ROUND_TRIP), prices);
         assertEquals(1, population.trust(US), 0);
