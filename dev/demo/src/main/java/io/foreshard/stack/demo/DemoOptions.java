@@ -55,13 +55,11 @@ final class DemoOptions {
                     + "without any knowledge (default: ${DEFAULT-VALUE}).")
     int historyDays = 7;
 
-    @Option(
-            names = "--customers",
-            description = "Customers of the generated workload (default: 100, with --tables 150).")
+    @Option(names = "--customers", description = "Customers of the generated workload (default: 100).")
     @Nullable
     Integer givenCustomers;
 
-    @Option(names = "--rate", description = "Accesses per second, on average (default: 250, with --tables 80).")
+    @Option(names = "--rate", description = "Accesses per second, on average (default: 250, with --tables 50).")
     @Nullable
     Integer givenRate;
 
@@ -115,11 +113,11 @@ final class DemoOptions {
     boolean stay;
 
     int customers() {
-        return givenCustomers != null ? givenCustomers : tables ? 150 : 100;
+        return givenCustomers != null ? givenCustomers : 100;
     }
 
     int rate() {
-        return givenRate != null ? givenRate : tables ? 80 : 250;
+        return givenRate != null ? givenRate : tables ? 50 : 250;
     }
 
     /** Beside the demo's own. */

@@ -111,7 +111,7 @@ final class DemoRun {
     private Instant start() {
         int customers = plan.workload().firstRegions().size();
         Duration creating =
-                options.tables ? SIGN_UP.multipliedBy(customers) : Duration.ofSeconds(customers / Replayer.WORKERS + 1);
+                options.tables ? SIGN_UP.multipliedBy(customers) : Duration.ofSeconds(customers / Replayer.WORKERS + 3);
         Instant ready = Instant.now().plus(creating).plus(plan.workload().past().isEmpty() ? LOADING : LEARNING);
         TimeScale timeScale = configuration.timeScale();
         Instant eventTime = timeScale.toEventTime(ready);

@@ -2,7 +2,6 @@ package io.foreshard.stack.demo;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.StableHash;
 import io.foreshard.core.TimeScale;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.stack.demo.DemoResult.Writes;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Sends a workload at its own times. The accesses of one customer are sent one after the other by one worker, so the ledger knows what each item must
@@ -33,7 +32,8 @@ import java.util.stream.Collectors;
  */
 final class Replayer implements AutoCloseable {
 
-    static final int WORKERS = 64;
+    /** Up to this many customers have a worker each, so that none waits for the remote accesses of another. */
+    static final int WORKERS = 128;
 
     private final Supplier<Client> clients;
     private final TimeScale timeScale;
@@ -116,9 +116,13 @@ final class Replayer implements AutoCloseable {
     /** Shares the elements among the workers, and waits for all results. */
     private <T, R> List<R> byCustomer(String what, Collection<T> elements, Function<T, ItemId> item, Step<T, R> step)
             throws InterruptedException {
-        Map<Integer, List<T>> shares = elements.stream()
-                .collect(Collectors.groupingBy(
-                        one -> StableHash.bucket(item.apply(one).customerId(), WORKERS)));
+        Map<String, Integer> numbers = new HashMap<>();
+        Map<Integer, List<T>> shares = new HashMap<>();
+        for (T element : elements) {
+            int number = numbers.computeIfAbsent(item.apply(element).customerId(), unseen -> numbers.size());
+            shares.computeIfAbsent(number % WORKERS, unseen -> new ArrayList<>())
+                    .add(element);
+        }
         List<Future<List<R>>> running = new ArrayList<>();
         shares.values().forEach(share -> running.add(workers.submit(() -> work(share, step))));
         List<R> results = new ArrayList<>();
