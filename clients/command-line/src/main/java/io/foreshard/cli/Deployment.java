@@ -43,7 +43,7 @@ public final class Deployment {
     /** Read at the first call. */
     public ForeshardConfiguration configuration() {
         if (loaded == null) {
-            loaded = ForeshardConfiguration.load(Path.of(config));
+            loaded = ForeshardConfiguration.load(Path.of(config.isEmpty() ? "foreshard.yaml" : config));
         }
         return loaded;
     }

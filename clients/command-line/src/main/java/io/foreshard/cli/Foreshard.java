@@ -10,6 +10,8 @@ import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.whatif.WhatIf;
 import java.io.PrintWriter;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -60,14 +62,20 @@ public final class Foreshard {
         return VersionProvider.on(new CommandLine(new Foreshard()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
-                    String text = failure instanceof KafkaException
-                            ? MissingRight.explain(failure, "Read")
-                            : failure.getMessage();
+                    String text = describe(failure);
                     (text == null ? failure.toString() : text)
                             .lines()
                             .map(VisibleText::of)
                             .forEach(command.getErr()::println);
                     return 1;
                 });
+    }
+
+    static @Nullable String describe(Exception failure) {
+        if (failure instanceof TimeoutException) {
+            return "Kafka does not answer (" + failure.getMessage()
+                    + "); foreshard check shows its address and its state";
+        }
+        return failure instanceof KafkaException ? MissingRight.explain(failure, "Read") : failure.getMessage();
     }
 }

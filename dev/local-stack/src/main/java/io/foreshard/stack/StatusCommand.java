@@ -37,7 +37,8 @@ final class StatusCommand extends FolderCommand {
         if (form.shell && !running) {
             // On standard error: standard output is for a shell to evaluate.
             String what = state.map(StatusText::phase).orElse("there is none");
-            System.err.println("No stack runs in " + folder() + " (" + what + "); start one with: scripts/stack up");
+            System.err.println("No stack runs in " + folder() + " (" + what
+                    + "); wait if it is starting, or start one with: scripts/stack up");
         } else {
             System.out.println(state.map(this::text).orElse(form.json ? NO_STACK : "No stack in " + folder()));
         }

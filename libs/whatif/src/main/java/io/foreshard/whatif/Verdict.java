@@ -22,11 +22,14 @@ record Verdict(boolean worthIt, String sentence) {
     /** @param skippedShare the share of the log's rows that could not be mapped */
     static Verdict of(WhatIfResult result, double skippedShare) {
         Verdict verdict = ofAccesses(result);
-        if (skippedShare <= MAX_UNMENTIONED_SHARE) {
-            return verdict;
+        if (skippedShare > MAX_UNMENTIONED_SHARE) {
+            return verdict.but("this leaves out " + percent(skippedShare) + " of the log, which could not be mapped");
         }
-        String caveat = "; but this leaves out " + percent(skippedShare) + " of the log, which could not be mapped.";
-        return new Verdict(verdict.worthIt(), verdict.sentence().replaceFirst("\\.$", caveat));
+        return verdict.worthIt() && result.days() < 1 ? verdict.but("the log covers less than a day") : verdict;
+    }
+
+    private Verdict but(String caveat) {
+        return new Verdict(worthIt, sentence.replaceFirst("\\.$", "; but " + caveat + "."));
     }
 
     private static Verdict ofAccesses(WhatIfResult result) {

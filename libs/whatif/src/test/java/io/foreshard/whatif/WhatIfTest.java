@@ -152,7 +152,7 @@ class WhatIfTest {
         // of 90 accesses from eu-west, only the first still waits for 100 ms
         assertEquals(
                 "Worth it: Foreshard would have cut the remote accesses from 90.0 % to 1.0 % with 1 move, and saved 8.9 s"
-                        + " of waiting, 89 ms per access.",
+                        + " of waiting, 89 ms per access; but the log covers less than a day.",
                 result.at("/verdict/sentence").asText());
         assertEquals(
                 "{\"customer\":\"alice\",\"accesses\":100,\"remote_before\":90,\"remote\":1,\"moves\":1,\"saved_ms\":8900.0}",
