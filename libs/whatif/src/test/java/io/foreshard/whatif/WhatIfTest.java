@@ -128,6 +128,16 @@ class WhatIfTest {
     }
 
     @Test
+    void aVerdictFromAnHourSaysThatTheLogIsShort() throws IOException {
+        List<String> rows = new ArrayList<>(List.of("timestamp_ms,customer_id,region,data_item"));
+        IntStream.range(0, 60).forEach(i -> rows.add((START + i * MINUTE) + ",alice,eu-west,profile"));
+        String log = write("hour.csv", rows).toString();
+        assertEquals(0, run(log, "--home=us-east", "--html=" + folder.resolve("page.html")), printed::toString);
+        assertTrue(
+                printed.toString().contains(" per access; but the log covers less than a day.\n"), printed::toString);
+    }
+
+    @Test
     void logsAloneGiveAVerdictAndShowWhoGains() throws IOException {
         Path json = folder.resolve("result.json");
         Path followLast = write("follow.yaml", List.of("planner: {policy: follow-last, cooldown: 0s, scoreHigh: 0}"));
@@ -152,7 +162,7 @@ class WhatIfTest {
         // of 90 accesses from eu-west, only the first still waits for 100 ms
         assertEquals(
                 "Worth it: Foreshard would have cut the remote accesses from 90.0 % to 1.0 % with 1 move, and saved 8.9 s"
-                        + " of waiting, 89 ms per access; but the log covers less than a day.",
+                        + " of waiting, 89 ms per access.",
                 result.at("/verdict/sentence").asText());
         assertEquals(
                 "{\"customer\":\"alice\",\"accesses\":100,\"remote_before\":90,\"remote\":1,\"moves\":1,\"saved_ms\":8900.0}",
