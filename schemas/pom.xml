@@ -34,6 +34,8 @@
               <sourceDirectory>${project.basedir}/src/main/avro</sourceDirectory>
               <imports>
                 <import>${project.basedir}/src/main/avro/AccessAnomaly.avsc</import>
+                <import>${project.basedir}/src/main/avro/MobilityScore.avsc</import>
+                <import>${project.basedir}/src/main/avro/MigrationEvent.avsc</import>
               </imports>
               <templateDirectory>${project.basedir}/src/main/templates/</templateDirectory>
               <stringType>String</stringType>

@@ -4,6 +4,8 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.LedgerEntry;
@@ -43,7 +45,9 @@ public enum Topic {
     ITEM_CHANGES(ItemChange.class, false, 8),
     DEAD_LETTERS(DeadLetter.class, false, 1),
     /** Carries schemas as JSON text under their fingerprint. */
-    SCHEMAS(null, true, 1);
+    SCHEMAS(null, true, 1),
+    CUSTOMER_QUERIES(CustomerQuery.class, false, 1),
+    CUSTOMER_REPORTS(CustomerReport.class, false, 1);
 
     private final String topicName = name().toLowerCase(Locale.ROOT).replace('_', '-');
     private final @Nullable Class<? extends SpecificRecord> recordType;

@@ -84,7 +84,9 @@ class ReleasedRecordsTest {
 
     /** The release read them without the topic, so programs written against it need not have published them. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SCHEMAS")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"SCHEMAS", "CUSTOMER_QUERIES", "CUSTOMER_REPORTS"})
     void aReleasedSchemaIsKnownWithoutTheSchemasTopic(Topic topic) {
         RecordCodec<? extends SpecificRecord> codec = codec(topic);
         Schema released = schemas.values().stream()
