@@ -2,6 +2,7 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.JobRefusedException;
 import io.foreshard.flink.wire.JobWiring;
 import io.foreshard.flink.wire.Received;
@@ -13,6 +14,7 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
@@ -36,14 +38,22 @@ public final class AnalyzerGraph {
         SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters =
                 wiring.read(RecordSource.of(AnalyzerParameters.class, Topic.ANALYZER_PARAMETERS)
                         .checkedBy(new ParametersCheck(settings.topology().regions())));
-        write(analyze(wiring.read(accessLogs(wiring.configuration())), map, parameters, settings), wiring);
+        write(
+                analyze(
+                        wiring.read(accessLogs(wiring.configuration())),
+                        map,
+                        parameters,
+                        Queries.read(wiring),
+                        settings),
+                wiring);
     }
 
     /** Builds the part of the job between its sources and its sinks. */
-    public static AnalyzerStreams analyze(
+    private static AnalyzerStreams analyze(
             SingleOutputStreamOperator<Received<AccessEvent>> received,
             SingleOutputStreamOperator<Received<ShardMapChange>> map,
             SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters,
+            SingleOutputStreamOperator<CustomerQuery> queries,
             AnalyzerSettings settings) {
         SingleOutputStreamOperator<Signal> accesses = received.process(new AccessCounting(settings.windowSize()))
                 .returns(SignalCodec.TYPE)
@@ -51,7 +61,7 @@ public final class AnalyzerGraph {
                 .setParallelism(received.getParallelism())
                 .uid("accesses");
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
-        SingleOutputStreamOperator<MobilityScore> scores = accesses.union(entries(map))
+        SingleOutputStreamOperator<MobilityScore> scores = accesses.union(entries(map), signals(queries))
                 .keyBy(Signal::customerId, Types.STRING)
                 .connect(ticks.union(rules(map), published(parameters)).broadcast(Directives.states()))
                 .process(new ItemAnalysis(settings), RecordType.ofRecord(MobilityScore.class))
@@ -72,6 +82,7 @@ public final class AnalyzerGraph {
 
     private static void write(AnalyzerStreams results, JobWiring wiring) {
         wiring.writeByCustomer(results.scores(), Topic.MOBILITY_SCORES, MobilityScore::getCustomerId);
+        Queries.writeReports(results.scores(), wiring);
         wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
         RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());
         wiring.write(results.alarms(), new RecordSink<>(RegionAlarm.class, Topic.REGION_ALARMS, byRegion));
@@ -112,6 +123,13 @@ public final class AnalyzerGraph {
                 .name("map changes")
                 .setParallelism(map.getParallelism())
                 .uid("map-changes");
+    }
+
+    private static DataStream<Signal> signals(SingleOutputStreamOperator<CustomerQuery> queries) {
+        return queries.map(query -> (Signal) new Signal.Query(query), SignalCodec.TYPE)
+                .name("query signals")
+                .setParallelism(queries.getParallelism())
+                .uid("query-signals");
     }
 
     private static boolean isEntry(ShardMapChange change) {

@@ -7,17 +7,21 @@ import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.Run;
 import io.foreshard.core.mobility.RunChange;
+import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.Benefit;
+import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.ObservedDemand;
 import io.foreshard.schemas.PreviousRun;
 import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.ScoreTrigger;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The core's results as records of the wire contract. An id is made of the item, the trigger and the cause, the place of an
@@ -25,7 +29,24 @@ import java.util.List;
  */
 final class AnalyzerRecords {
 
+    private static final int OBSERVED_WINDOWS = 48;
+
     private AnalyzerRecords() {}
+
+    /** @param assessment null if the item cannot be scored */
+    static ItemDemand demand(ItemContext item, @Nullable Assessment assessment, WindowSize windows) {
+        long first = windows.indexOf(item.moment().now()) - OBSERVED_WINDOWS + 1;
+        return ItemDemand.newBuilder()
+                .setItemId(item.id().itemId())
+                .setLastAccess(item.state().lastAccessMillis().orElse(null))
+                .setObservedFrom(windows.startOf(first))
+                .setWindowMillis(windows.millis())
+                .setObserved(item.state().counts(first, OBSERVED_WINDOWS).entrySet().stream()
+                        .map(counts -> new ObservedDemand(counts.getKey().name(), counts.getValue()))
+                        .toList())
+                .setScore(assessment == null ? null : score(item.id(), assessment, "query"))
+                .build();
+    }
 
     /** @param cause place of the access, or {@link #windowCause} */
     static MobilityScore score(ItemId item, Assessment assessment, String cause) {

@@ -5,10 +5,11 @@ import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
 import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 
 /** What the analysis publishes, before the sinks. Immutable. */
-public record AnalyzerStreams(
-        DataStream<MobilityScore> scores,
+record AnalyzerStreams(
+        SingleOutputStreamOperator<MobilityScore> scores,
         DataStream<AccessRun> runs,
         DataStream<AccessAnomaly> anomalies,
         DataStream<RegionAlarm> alarms) {}

@@ -33,6 +33,10 @@ final class Customer {
     /** One in so many is forgotten when there are too many, the least recently used first: so that looking for them is rare. */
     private static final int FORGOTTEN_SHARE = 16;
 
+    private static final Comparator<Map.Entry<String, Due>> BY_AGE = Comparator.comparingLong(
+                    (Map.Entry<String, Due> item) -> item.getValue().lastAccessMillis())
+            .thenComparing(Map.Entry::getKey);
+
     final String id;
     private final Store store;
 
@@ -194,17 +198,48 @@ final class Customer {
         store.packedItems.remove(itemId);
     }
 
+    /** Forgets all items. The entries that the shard map still has are kept, since a customer of the same id would live there. */
+    void erase() throws Exception {
+        toChange().clear();
+        store.items.clear();
+        store.packedItems.clear();
+        List<ShardMapChange> entries = new ArrayList<>();
+        store.itemEntries.values().forEach(entries::add);
+        Optional.ofNullable(store.entry.value()).ifPresent(entries::add);
+        for (ShardMapChange entry : entries) {
+            forgetIfRemoved(entry);
+        }
+    }
+
+    /** Drops the entry that a change is about if it has left the shard map. Such an entry is otherwise kept, and with it the customer's id. */
+    void forgetIfRemoved(ShardMapChange change) throws Exception {
+        if (change.getScope() == MapScope.ITEM) {
+            if (MapCheck.home(store.itemEntries.get(change.getItemId())).isEmpty()) {
+                store.itemEntries.remove(change.getItemId());
+            }
+        } else if (MapCheck.home(store.entry.value()).isEmpty()) {
+            store.entry.clear();
+        }
+        mapped = store.entry.value() != null || !store.itemEntries.isEmpty();
+        changed = true;
+    }
+
+    /** Returns the ids of at most so many items, the most recently used one first. */
+    List<String> usedLast(int limit) {
+        return items.entrySet().stream()
+                .sorted(BY_AGE.reversed())
+                .limit(limit)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** Forgets the least recently used items if there are more than a maximum; returns how many. */
     int limitTo(int maximumItems) throws Exception {
         if (items.size() <= maximumItems) {
             return 0;
         }
-        List<String> byAge = items.entrySet().stream()
-                .sorted(Comparator.comparingLong(
-                                (Map.Entry<String, Due> item) -> item.getValue().lastAccessMillis())
-                        .thenComparing(Map.Entry::getKey))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<String> byAge =
+                items.entrySet().stream().sorted(BY_AGE).map(Map.Entry::getKey).toList();
         int forgotten = Math.min(Math.max(1, maximumItems / FORGOTTEN_SHARE), byAge.size() - 1);
         for (String itemId : byAge.subList(0, forgotten)) {
             forget(itemId);

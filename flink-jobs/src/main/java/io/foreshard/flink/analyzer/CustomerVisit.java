@@ -5,9 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.analyzer.CustomerAgenda.Due;
+import io.foreshard.flink.queries.Queries;
+import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One call of {@link ItemAnalysis} for one customer: accesses are counted, or kept for the ends of their windows, and items that are due are looked at. */
 record CustomerVisit(
@@ -91,6 +95,22 @@ record CustomerVisit(
             evaluation.onHomeChange(context(itemId, item, rule));
             customer.put(itemId, item, due);
         }
+    }
+
+    /**
+     * Describes the demand for an item. It works on a copy, since forecasting brings an item's models up to date.
+     *
+     * @param wanted the item's id, or null for the items that were used last
+     */
+    List<ItemDemand> describe(@Nullable String wanted) throws Exception {
+        List<ItemDemand> demands = new ArrayList<>();
+        for (String itemId : wanted == null ? customer.usedLast(Queries.MAX_ITEMS) : List.of(wanted)) {
+            if (customer.dueOf(itemId) != null) {
+                TrackedItem copy = TrackedItem.fromBytes(item(itemId).toBytes());
+                demands.add(evaluation.describe(context(itemId, copy, rule)));
+            }
+        }
+        return demands;
     }
 
     /** Lets all scores be looked at when the open window ends. */

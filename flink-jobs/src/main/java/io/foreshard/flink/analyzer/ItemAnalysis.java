@@ -1,10 +1,17 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.DefaultRule;
+import io.foreshard.flink.queries.Erasures;
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.ReportingJob;
+import java.util.List;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
@@ -16,8 +23,8 @@ import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 
 /**
- * Analyzes the items of each customer. Accesses and map entries arrive by key, and the default rule and the operators' parameters by broadcast. Scores are the
- * main output, and runs and anomalies are side outputs. Recent accesses are counted immediately, and those of a backlog when event time reaches the end of
+ * Analyzes the items of each customer. Accesses, map entries and queries arrive by key, and the default rule and the operators' parameters by broadcast. Scores are the
+ * main output, and runs, anomalies and reports are side outputs. Recent accesses are counted immediately, and those of a backlog when event time reaches the end of
  * their window.
  *
  * <p>Nothing waits for the shard map, since counting needs no home. A score that is due before the rule was read assumes a rule over the configured
@@ -38,6 +45,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private transient ItemEvaluation evaluation;
     private transient Customer.Store customers;
     private transient AnalyzerMetrics metrics;
+    private transient Erasures erasures;
 
     /** Customers without a timer were last looked for at the end of this window. It is {@link Long#MAX_VALUE} once there are none. */
     private transient long searchedUpTo;
@@ -54,11 +62,13 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         profiles = RegionProfiles.restore(profileState.get(), instance());
         directives = new Directives(context.getOperatorStateStore(), settings);
         evaluation = new ItemEvaluation(directives.settings(), profiles);
+        erasures = new Erasures(context.getOperatorStateStore());
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
         profileState.update(profiles.snapshot(instance()));
+        erasures.snapshot(context.getCheckpointTimestamp());
     }
 
     private int instance() {
@@ -78,11 +88,44 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         visit.closeWindows(); // of a customer without a timer
         if (signal instanceof Signal.Accesses accesses) {
             metrics.count(accesses.segments());
-            visit.onAccesses(accesses.itemId(), accesses.segments());
+            List<AccessSegment> segments = sinceErasure(accesses);
+            if (!segments.isEmpty()) {
+                visit.onAccesses(accesses.itemId(), segments);
+            }
         } else if (signal instanceof Signal.MapChange change) {
             visit.onMapChange(change.change());
+            if (erasures.contains(change.customerId())) {
+                visit.customer().forgetIfRemoved(change.change());
+            }
+        } else if (signal instanceof Signal.Query query) {
+            answer(query.query(), visit, context);
         }
         visit.customer().save(context.timerService());
+    }
+
+    private List<AccessSegment> sinceErasure(Signal.Accesses accesses) {
+        long erased = erasures.erasedUpTo(accesses.customerId());
+        return erased == Long.MIN_VALUE
+                ? accesses.segments()
+                : accesses.segments().stream()
+                        .filter(segment -> segment.lastMillis() > erased)
+                        .toList();
+    }
+
+    private void answer(CustomerQuery query, CustomerVisit visit, ReadOnlyContext context) throws Exception {
+        CustomerReport.Builder report = Queries.report(
+                        query, ReportingJob.ANALYZER, context.timerService(), settings.timeScale())
+                .setItemCount(visit.customer().itemIds().size());
+        if (query.getKind() == QueryKind.ERASE) {
+            long eventMillis = settings.timeScale().toEventMillis(query.getTimestamp());
+            erasures.add(query.getCustomerId(), eventMillis, context.currentProcessingTime());
+            visit.customer().erase();
+            context.output(Queries.REPORTS, report.build());
+        } else if (Queries.wantsExplanation(query, context.timerService())) {
+            context.output(
+                    Queries.REPORTS,
+                    report.setDemands(visit.describe(query.getItemId())).build());
+        }
     }
 
     @Override

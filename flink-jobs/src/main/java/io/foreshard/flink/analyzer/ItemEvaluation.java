@@ -17,6 +17,7 @@ import io.foreshard.core.mobility.RunChange;
 import io.foreshard.core.mobility.ScoreTrigger;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.analyzer.CustomerAgenda.Due;
+import io.foreshard.schemas.ItemDemand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -279,6 +280,15 @@ final class ItemEvaluation {
             String cause = AnalyzerRecords.homeCause(item.home());
             score(item, outlook(item, time), ScoreTrigger.SCHEDULED, cause, last.windowEndMillis());
         }
+    }
+
+    /** Returns what was counted and what is expected as of now, and publishes nothing. */
+    ItemDemand describe(ItemContext item) {
+        long now = item.moment().now();
+        Assessment assessment = item.state().accesses() > 0 && knows(item.home())
+                ? analyzer.assess(item.state(), outlook(item, now), topology, ScoreTrigger.SCHEDULED)
+                : null;
+        return AnalyzerRecords.demand(item, assessment, windows);
     }
 
     /** A recent item without a score has waited for its home. */

@@ -3,6 +3,7 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
+import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.ShardMapChange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,6 +19,11 @@ record SignalCodec() implements ValueCodec<Signal> {
 
     /** In place of a number of segments, which is at least one. */
     private static final int MAP_CHANGE = 0;
+
+    private static final int QUERY = -1;
+
+    private static final TypeSerializer<CustomerQuery> QUERIES =
+            RecordType.ofRecord(CustomerQuery.class).serializer();
 
     private static final TypeSerializer<ShardMapChange> CHANGES =
             RecordType.ofRecord(ShardMapChange.class).serializer();
@@ -38,12 +44,18 @@ record SignalCodec() implements ValueCodec<Signal> {
             out.writeInt(MAP_CHANGE);
             out.writeUTF(change.customerId());
             CHANGES.serialize(change.change(), out);
+        } else if (signal instanceof Signal.Query query) {
+            out.writeInt(QUERY);
+            QUERIES.serialize(query.query(), out);
         }
     }
 
     @Override
     public Signal read(DataInputView in) throws IOException {
         int segments = in.readInt();
+        if (segments == QUERY) {
+            return new Signal.Query(QUERIES.deserialize(in));
+        }
         String customerId = in.readUTF();
         if (segments == MAP_CHANGE) {
             return new Signal.MapChange(customerId, CHANGES.deserialize(in));

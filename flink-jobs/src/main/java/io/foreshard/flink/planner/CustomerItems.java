@@ -80,15 +80,31 @@ final class CustomerItems {
             count.update(size() - 1);
         }
         if (size() == 0) {
-            Long set = timer.value();
-            if (set != null) {
-                timers.deleteEventTimeTimer(set);
-            }
-            timer.clear();
-            count.clear();
-            recentIds.clear();
-            items.clear();
+            clear(timers);
         }
+    }
+
+    void clear(TimerService timers) throws Exception {
+        Long set = timer.value();
+        if (set != null) {
+            timers.deleteEventTimeTimer(set);
+        }
+        timer.clear();
+        count.clear();
+        recentIds.clear();
+        items.clear();
+    }
+
+    /** Returns at most so many items, the most recently used one first. */
+    List<PlannedItem> usedLast(int limit) throws Exception {
+        List<PlannedItem> all = new ArrayList<>();
+        items.values().forEach(all::add);
+        return all.stream()
+                .sorted(Comparator.comparingLong(PlannedItem::newsMillis)
+                        .thenComparing(item -> item.placement().item().itemId())
+                        .reversed())
+                .limit(limit)
+                .toList();
     }
 
     /** All items but one. */
@@ -125,7 +141,7 @@ final class CustomerItems {
         return due;
     }
 
-    private int size() throws Exception {
+    int size() throws Exception {
         return requireNonNullElse(count.value(), 0);
     }
 

@@ -8,14 +8,16 @@ import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
 import io.foreshard.core.placement.RegionPrices;
 import io.foreshard.core.placement.Stay;
+import io.foreshard.core.placement.StayBook;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** Accounts for what the stays of items bring, and reports it when they are over. Not thread-safe. */
+/** Accounts for what the stays of items bring, and reports it while they last and when they are over. Not thread-safe. */
 final class Ledger {
 
     private final RegionPrices configured;
@@ -34,33 +36,55 @@ final class Ledger {
         this.metrics = metrics;
     }
 
-    /** What is over now that the item has taken in a record. */
-    List<LedgerEntry> observe(PlannedItem item, PlannerRecord record, Instant now) {
+    /**
+     * Returns what is over now that the item has taken in a record. The stay that goes on is reported at its move and whenever its accesses have doubled,
+     * which keeps the entries few.
+     *
+     * @param asked the region that the planner was moving the item to before the record came
+     */
+    List<LedgerEntry> observe(PlannedItem item, PlannerRecord record, Optional<Region> asked, Instant now) {
         List<LedgerEntry> entries = new ArrayList<>();
+        StayBook book = item.book();
         Region home = item.placement().homeRegion();
         RegionPrices prices = item.placement().prices(configured, moveCostPerMiB);
-        if (!home.equals(item.book().home())) {
-            Stay over = item.book()
-                    .move(home, item.predictedMillis(), item.placement().demand(), prices, now);
-            entries.add(entry(item, over, prices));
+        long before = book.accesses();
+        if (!home.equals(book.home())) {
+            boolean planned = asked.equals(Optional.of(home));
+            double predicted = planned ? item.predictedMillis() : 0;
+            entries.add(ended(item, book.move(home, predicted, item.placement().demand(), prices, now), prices));
+            item.moved(planned);
         }
         if (record.value() instanceof AccessRun run) {
-            item.book()
-                    .observe(Observations.of(run), prices, now)
-                    .ifPresent(part -> entries.add(entry(item, part, prices)));
+            book.observe(Observations.of(run), prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
+        }
+        if (!entries.isEmpty() || Long.highestOneBit(book.accesses()) > before) {
+            Stay open = book.open(prices, now);
+            entries.add(entry(item, open)
+                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses())
+                    .setKind(LedgerKind.OPEN_STAY)
+                    .build());
         }
         return entries;
     }
 
-    private LedgerEntry entry(PlannedItem item, Stay stay, RegionPrices prices) {
+    private LedgerEntry ended(PlannedItem item, Stay stay, RegionPrices prices) {
         metrics.book(stay);
         population.learn(stay, prices);
+        return entry(item, stay)
+                .setId("s:" + idOf(item, stay))
+                .setKind(LedgerKind.STAY)
+                .build();
+    }
+
+    private static String idOf(PlannedItem item, Stay stay) {
+        return item.placement().item().key() + ':' + stay.begin().toEpochMilli();
+    }
+
+    private LedgerEntry.Builder entry(PlannedItem item, Stay stay) {
         ItemId id = item.placement().item();
         return LedgerEntry.newBuilder()
-                .setId("s:" + id.key() + ':' + stay.begin().toEpochMilli())
                 .setCustomerId(id.customerId())
                 .setItemId(id.itemId())
-                .setKind(LedgerKind.STAY)
                 .setRegion(stay.home().name())
                 .setPreviousRegion(stay.previous().map(Region::name).orElse(null))
                 .setBegin(stay.begin().toEpochMilli())
@@ -74,8 +98,8 @@ final class Ledger {
                 .setSavedMillis(stay.savedMillis())
                 .setCostMillis(stay.costMillis())
                 .setLeastMillis(stay.minMillis())
-                .setReturned(stay.returned())
-                .build();
+                .setImposed(item.wasImposed())
+                .setReturned(stay.returned());
     }
 
     /** The item does not move, for another reason than before. */

@@ -4,13 +4,22 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.configuration.PlannerConfiguration;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
 import io.foreshard.core.placement.GroupMoves;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
+import io.foreshard.core.placement.Standings;
+import io.foreshard.flink.queries.Erasures;
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.ReportingJob;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -27,7 +36,7 @@ import org.apache.flink.util.Collector;
 
 /**
  * Decides for the items of one customer. It takes every record about them in order, and looks at them again when their ticks are due. Moves are the main
- * output, as requests that are still to be admitted. Prefetch hints and entries of the ledger are side outputs.
+ * output, as requests that are still to be admitted. Prefetch hints, entries of the ledger and the reports on queries are side outputs.
  *
  * <p>While event time lags the clock by more than a bound, it learns and emits nothing.
  */
@@ -48,6 +57,9 @@ final class PlacementFunction
     private transient GroupMoves groups;
     private transient Ledger ledger;
     private transient PlannerMetrics metrics;
+    private transient Erasures erasures;
+    private transient RecentMoves moves;
+    private transient Explanations explanations;
 
     PlacementFunction(PlannerSettings settings) {
         this.settings = settings;
@@ -57,11 +69,13 @@ final class PlacementFunction
     public void initializeState(FunctionInitializationContext context) throws Exception {
         population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
         demands = new OperatorDemands(settings, context.getOperatorStateStore());
+        erasures = new Erasures(context.getOperatorStateStore());
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
         population.snapshot();
+        erasures.snapshot(context.getCheckpointTimestamp());
     }
 
     @Override
@@ -72,6 +86,8 @@ final class PlacementFunction
         groups = new GroupMoves(settings.placement(), demands.constraints());
         metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());
         ledger = new Ledger(settings, population.population(), metrics);
+        moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
+        explanations = new Explanations(new Standings(settings.placement(), demands.constraints(), decider));
     }
 
     @Override
@@ -83,9 +99,53 @@ final class PlacementFunction
     @Override
     public void processElement(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out)
             throws Exception {
-        if (items.isRepeat(record.id())) {
+        if (record.value() instanceof CustomerQuery query) {
+            answer(query, context);
+        } else if (items.isRepeat(record.id())) {
             metrics.recordsRepeated.inc();
-            return;
+        } else if (!isErased(record)) {
+            take(record, context, out);
+        }
+    }
+
+    /**
+     * An erased customer comes back only with a later access. Its scores are dated by their windows and its moves may end after the erasure, so these count
+     * only once it is back.
+     */
+    private boolean isErased(PlannerRecord record) throws Exception {
+        long erased = erasures.erasedUpTo(record.customerId());
+        if (erased == Long.MIN_VALUE) {
+            return false;
+        }
+        return record.value() instanceof AccessRun run ? run.getLastAccess() <= erased : items.size() == 0;
+    }
+
+    private void answer(CustomerQuery query, ReadOnlyContext context) throws Exception {
+        TimerService timers = context.timerService();
+        CustomerReport.Builder report = Queries.report(query, ReportingJob.PLANNER, timers, settings.timeScale())
+                .setItemCount(items.size());
+        if (query.getKind() == QueryKind.ERASE) {
+            long eventMillis = settings.timeScale().toEventMillis(query.getTimestamp());
+            erasures.add(query.getCustomerId(), eventMillis, timers.currentProcessingTime());
+            items.clear(timers);
+            moves.clear();
+            context.output(Queries.REPORTS, report.build());
+        } else if (Queries.wantsExplanation(query, timers)) {
+            String itemId = query.getItemId();
+            List<PlannedItem> asked = itemId == null
+                    ? items.usedLast(Queries.MAX_ITEMS)
+                    : items.find(itemId).stream().toList();
+            long watermark = timers.currentWatermark();
+            report.setPlacements(asked.stream()
+                    .map(item -> explanations.of(item, mode(item.timeAt(watermark), timers), watermark))
+                    .toList());
+            context.output(Queries.REPORTS, report.setMoves(moves.all()).build());
+        }
+    }
+
+    private void take(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out) throws Exception {
+        if (record.value() instanceof MigrationEvent event) {
+            moves.add(event);
         }
         if (record.removesItem()) {
             items.remove(record.itemId(), context.timerService());
@@ -104,9 +164,10 @@ final class PlacementFunction
         if (mode != Dispatch.Mode.ACT) {
             item.placement().holdBack();
         }
+        Optional<Region> asked = item.askedFor(now);
         List<PlacementDecision> decisions = intake.take(item, record, now);
         Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode, now);
-        dispatch.book(ledger.observe(item, record, now));
+        dispatch.book(ledger.observe(item, record, asked, now));
         finish(item, decisions, now, dispatch, context.timerService());
         items.remember(record.id());
         send(dispatch, context, out);

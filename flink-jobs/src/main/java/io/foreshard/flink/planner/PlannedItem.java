@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.Region;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.StayBook;
 import java.io.ByteArrayInputStream;
@@ -17,12 +18,16 @@ import java.util.Optional;
  */
 final class PlannedItem {
 
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
 
-    /** The version before, whose books have no forecast. */
+    /** The version of release c5d631fc, which does not say when and by whom the item was moved. */
+    private static final int WITHOUT_MOVE = 3;
+
+    /** The version of release a7bbff4, whose books have no forecast either. */
     private static final int WITHOUT_FORECAST = 2;
 
     private static final long NO_TICK = Long.MAX_VALUE;
+    private static final long NOT_MOVED = Long.MIN_VALUE;
     private static final String NO_REQUEST = "";
 
     private final ItemPlacement placement;
@@ -32,6 +37,8 @@ final class PlannedItem {
     private long tickMillis = NO_TICK;
     private String requestId = NO_REQUEST;
     private double predictedMillis;
+    private long movedAtMillis = NOT_MOVED;
+    private boolean imposed;
 
     PlannedItem(ItemPlacement placement, Instant now) {
         this(placement, new StayBook(placement.homeRegion(), now), now);
@@ -59,6 +66,31 @@ final class PlannedItem {
         return Instant.ofEpochMilli(nowMillis);
     }
 
+    /** Returns what {@link #advance} would, and changes nothing. */
+    Instant timeAt(long eventMillis) {
+        return Instant.ofEpochMilli(Math.max(nowMillis, eventMillis));
+    }
+
+    /** Returns the event time of the latest news of an access. */
+    long newsMillis() {
+        return newsMillis;
+    }
+
+    /** The item has just reached another region, which the planner has asked for or not. */
+    void moved(boolean asked) {
+        movedAtMillis = nowMillis;
+        imposed = !asked;
+    }
+
+    Optional<Long> movedAtMillis() {
+        return movedAtMillis == NOT_MOVED ? Optional.empty() : Optional.of(movedAtMillis);
+    }
+
+    /** Returns whether the latest move was that of an operator, a policy or an evacuation. */
+    boolean wasImposed() {
+        return imposed;
+    }
+
     /** The item was accessed. */
     void accessed() {
         newsMillis = nowMillis;
@@ -81,6 +113,11 @@ final class PlannedItem {
     /** What the move that is asked for is expected to save; 0 if none is. */
     double predictedMillis() {
         return predictedMillis;
+    }
+
+    /** Returns the region of the move that was requested and has not ended. A move that was only advised is none. */
+    Optional<Region> askedFor(Instant now) {
+        return requestId.equals(NO_REQUEST) ? Optional.empty() : placement.pendingTarget(now);
     }
 
     boolean waitsFor(String id) {
@@ -106,6 +143,8 @@ final class PlannedItem {
         out.writeLong(tickMillis);
         out.writeUTF(requestId);
         out.writeDouble(predictedMillis);
+        out.writeLong(movedAtMillis);
+        out.writeBoolean(imposed);
         book.writeTo(out);
         out.write(placement.toBytes());
         return bytes.toByteArray();
@@ -115,7 +154,7 @@ final class PlannedItem {
     static PlannedItem fromBytes(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readByte();
-            if (version != VERSION && version != WITHOUT_FORECAST) {
+            if (version < WITHOUT_FORECAST || version > VERSION) {
                 throw new IllegalArgumentException("planned item of version " + version + ": expected " + VERSION);
             }
             long now = in.readLong();
@@ -123,6 +162,8 @@ final class PlannedItem {
             long tick = in.readLong();
             String request = in.readUTF();
             double predicted = in.readDouble();
+            long movedAt = version > WITHOUT_MOVE ? in.readLong() : NOT_MOVED;
+            boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
             StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST);
             PlannedItem item =
                     new PlannedItem(ItemPlacement.fromBytes(in.readAllBytes()), book, Instant.ofEpochMilli(now));
@@ -130,6 +171,8 @@ final class PlannedItem {
             item.tickMillis = tick;
             item.requestId = request;
             item.predictedMillis = predicted;
+            item.movedAtMillis = movedAt;
+            item.imposed = imposed;
             return item;
         } catch (IOException e) {
             throw new IllegalArgumentException("planned item of " + bytes.length + " bytes is cut off", e);

@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.JobWiring;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordSource;
@@ -52,6 +53,7 @@ public final class PlannerGraph {
         SingleOutputStreamOperator<MigrationRequest> candidates = placement(migrations, policies);
         wiring.writeByCustomer(candidates.getSideOutput(HINTS), Topic.PREFETCH_HINTS, PrefetchHint::getCustomerId);
         wiring.writeByCustomer(candidates.getSideOutput(ENTRIES), Topic.PLACEMENT_LEDGER, LedgerEntry::getCustomerId);
+        Queries.writeReports(candidates, wiring);
         SingleOutputStreamOperator<MigrationRequest> admitted = admission(candidates, migrations);
         SingleOutputStreamOperator<MigrationRequest> requests = allowed(admitted, policies);
         wiring.writeByCustomer(
@@ -74,7 +76,8 @@ public final class PlannerGraph {
                         timed(values(PlannerSources.scores()), "scores"),
                         timed(values(PlannerSources.anomalies()), "anomalies"),
                         timed(itemChanges(), "shard map"),
-                        timed(migrations, "migrations"));
+                        timed(migrations, "migrations"),
+                        wrapped(Queries.read(wiring), "queries"));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
                 .connect(demands.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
                 .process(new PlacementFunction(settings), RecordType.ofRecord(MigrationRequest.class))

@@ -3,6 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.Home;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MobilityScore;
@@ -16,7 +17,7 @@ import org.apache.avro.specific.SpecificRecord;
  * all, with empty ids. The record inside is never changed.
  *
  * @param id what repeats share
- * @param eventTimeMillis changes of the map, policies and statuses have none
+ * @param eventTimeMillis changes of the map, queries, policies and statuses have none
  */
 record PlannerRecord(SpecificRecord value, String id, String customerId, String itemId, OptionalLong eventTimeMillis) {
 
@@ -37,6 +38,9 @@ record PlannerRecord(SpecificRecord value, String id, String customerId, String 
         if (value instanceof ShardMapChange change && change.getCustomerId() != null && change.getItemId() != null) {
             String id = "map/" + change.getItemId() + '/' + change.getRevision();
             return new PlannerRecord(change, id, change.getCustomerId(), change.getItemId(), OptionalLong.empty());
+        }
+        if (value instanceof CustomerQuery query) {
+            return new PlannerRecord(query, query.getId(), query.getCustomerId(), "", OptionalLong.empty());
         }
         return new PlannerRecord(value, "", "", "", OptionalLong.empty());
     }

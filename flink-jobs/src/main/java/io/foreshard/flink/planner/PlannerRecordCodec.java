@@ -5,6 +5,7 @@ import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PartitionStatus;
@@ -30,7 +31,8 @@ record PlannerRecordCodec() implements ValueCodec<PlannerRecord> {
             ShardMapChange.class,
             MigrationEvent.class,
             PlacementPolicy.class,
-            PartitionStatus.class);
+            PartitionStatus.class,
+            CustomerQuery.class);
 
     @SuppressWarnings("unchecked") // each is used for its own kind only
     private static final List<TypeSerializer<SpecificRecord>> SERIALIZERS = KINDS.stream()

@@ -122,8 +122,18 @@ public final class JobWiring {
 
     /** Sends records to a topic. */
     public <T extends SpecificRecord> void write(DataStream<T> records, RecordSink<T> sink) {
+        write(records, sink, delivery);
+    }
+
+    /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
+    public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
+        write(records, sink, DeliveryGuarantee.AT_LEAST_ONCE);
+    }
+
+    private <T extends SpecificRecord> void write(
+            DataStream<T> records, RecordSink<T> sink, DeliveryGuarantee guarantee) {
         String name = sink.topic().topicName();
-        records.sinkTo(kafkaSink(sink)).name(name + " sink").uid("sink-" + name);
+        records.sinkTo(kafkaSink(sink, guarantee)).name(name + " sink").uid("sink-" + name);
     }
 
     /** Sends records to a topic, with their customers as keys. */
@@ -179,7 +189,7 @@ public final class JobWiring {
         return properties;
     }
 
-    private <T extends SpecificRecord> KafkaSink<T> kafkaSink(RecordSink<T> sink) {
+    private <T extends SpecificRecord> KafkaSink<T> kafkaSink(RecordSink<T> sink, DeliveryGuarantee guarantee) {
         String topic = configuration.kafka().name(sink.topic());
         Properties properties = toProperties(ProducerSettings.reliable(client));
         properties.setProperty("linger.ms", Long.toString(LINGER.toMillis()));
@@ -189,7 +199,7 @@ public final class JobWiring {
         return KafkaSink.<T>builder()
                 .setKafkaProducerConfig(properties)
                 .setRecordSerializer(new RecordSerialization<>(topic, sink))
-                .setDeliveryGuarantee(delivery)
+                .setDeliveryGuarantee(guarantee)
                 .setTransactionalIdPrefix(clientName() + "-" + topic)
                 .build();
     }

@@ -1,17 +1,22 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.flink.TestConfiguration;
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.Operation;
+import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ShardMapChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.BasicTypeInfo;
@@ -155,7 +160,7 @@ final class AnalysisHarness implements AutoCloseable {
     }
 
     OperatorSubtaskState snapshot() throws Exception {
-        return harness.snapshot(1, 1);
+        return harness.snapshot(1, harness.getProcessingTime());
     }
 
     long offset() {
@@ -179,6 +184,18 @@ final class AnalysisHarness implements AutoCloseable {
 
     List<AccessAnomaly> anomalies() {
         return side(ItemAnalysis.ANOMALIES);
+    }
+
+    /** Asks about a customer at the present time of the clock, and returns the answer. */
+    CustomerReport ask(QueryKind kind, String customer) throws Exception {
+        return ask(new CustomerQuery("query", kind, customer, null, harness.getProcessingTime()))
+                .orElseThrow();
+    }
+
+    Optional<CustomerReport> ask(CustomerQuery query) throws Exception {
+        int before = side(Queries.REPORTS).size();
+        harness.processElement1(new StreamRecord<>(new Signal.Query(query)));
+        return side(Queries.REPORTS).stream().skip(before).findFirst();
     }
 
     private <T> List<T> side(OutputTag<T> tag) {

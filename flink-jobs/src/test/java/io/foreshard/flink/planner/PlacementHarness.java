@@ -3,10 +3,14 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.Turns;
+import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.RecordType;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.PrefetchHint;
+import io.foreshard.schemas.QueryKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.BasicTypeInfo;
@@ -60,7 +65,7 @@ final class PlacementHarness implements AutoCloseable {
     }
 
     OperatorSubtaskState snapshot() throws Exception {
-        return harness.snapshot(1, 1);
+        return harness.snapshot(1, harness.getProcessingTime());
     }
 
     /** Event time and the clock reach a time. */
@@ -118,6 +123,18 @@ final class PlacementHarness implements AutoCloseable {
 
     List<LedgerEntry> ledger() {
         return side(PlannerGraph.ENTRIES);
+    }
+
+    /** Asks about a customer at the present time of the clock, and returns the answer. */
+    CustomerReport ask(QueryKind kind, String customer) throws Exception {
+        return ask(new CustomerQuery("query", kind, customer, null, harness.getProcessingTime()))
+                .orElseThrow();
+    }
+
+    Optional<CustomerReport> ask(CustomerQuery query) throws Exception {
+        int before = side(Queries.REPORTS).size();
+        give(PlannerRecord.of(query));
+        return side(Queries.REPORTS).stream().skip(before).findFirst();
     }
 
     private <T> List<T> side(OutputTag<T> tag) {

@@ -5,10 +5,12 @@ import io.foreshard.core.anomaly.ItemWatch;
 import io.foreshard.core.forecast.DemandSeries;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,17 @@ public final class ItemState {
     /** Event time of the latest access, ms; empty before the first. */
     public Optional<Long> lastAccessMillis() {
         return currentRun().map(Run::lastMillis);
+    }
+
+    /** Returns for each region that has asked for the item its accesses in so many windows, beginning with the given one. */
+    public SortedMap<Region, List<Integer>> counts(long firstWindow, int windows) {
+        SortedMap<Region, List<Integer>> counts = new TreeMap<>();
+        series.forEach((region, demand) -> counts.put(
+                region,
+                LongStream.range(firstWindow, firstWindow + windows)
+                        .mapToObj(demand.history()::total)
+                        .toList()));
+        return counts;
     }
 
     /** The first window that is not closed for every region; empty before the first access. */

@@ -2,6 +2,7 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.Region;
+import io.foreshard.core.placement.Standing.Cause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,10 +12,10 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
 
     /** Returns why the item may not move there now, whatever it would save, or empty if it may. */
     Optional<Obstacle> obstacle(ItemPlacement item, Region target, Instant now) {
-        Optional<String> refusal = constraints.refusalOfMove(item.item(), target);
+        Optional<Obstacle> refusal =
+                refusal(item, target, now.plus(settings.tickInterval()).toEpochMilli());
         if (refusal.isPresent()) {
-            long again = now.plus(settings.tickInterval()).toEpochMilli();
-            return Optional.of(new Obstacle(refusal.get(), refusal.get(), again));
+            return refusal;
         }
         long coolUntil = item.moves.coolUntil();
         if (now.toEpochMilli() >= coolUntil) {
@@ -23,7 +24,26 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
         String why = item.moves.hasFailed()
                 ? "the last move was refused or aborted, and the next attempt waits"
                 : "the item cools down after its last move";
-        return Optional.of(new Obstacle(why, why + " until " + Instant.ofEpochMilli(coolUntil), coolUntil));
+        Cause cause = item.moves.hasFailed() ? Cause.RETRY : Cause.COOLDOWN;
+        return Optional.of(new Obstacle(cause, why, why + " until " + Instant.ofEpochMilli(coolUntil), coolUntil));
+    }
+
+    /**
+     * Returns what the constraints have against the move.
+     *
+     * @param againMillis the event time at which to ask them again
+     */
+    Optional<Obstacle> refusal(ItemPlacement item, Region target, long againMillis) {
+        return constraints
+                .refusalOfMove(item.item(), target)
+                .map(text -> new Obstacle(causeOfRefusal(item, target), text, text, againMillis));
+    }
+
+    private Cause causeOfRefusal(ItemPlacement item, Region target) {
+        if (constraints.isInControlGroup(item.item())) {
+            return Cause.CONTROL_GROUP;
+        }
+        return constraints.refusalOfHome(item.item(), target).isPresent() ? Cause.POLICY : Cause.NO_ROOM;
     }
 
     /** Returns why this score is too low for a move, or empty if it is high enough. */
@@ -34,7 +54,7 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
         }
         String text =
                 "the mobility score " + Numbers.format(score) + " is below the threshold " + Numbers.format(threshold);
-        return Optional.of(new Obstacle("score", text, Obstacle.UNTIL_NEWS));
+        return Optional.of(new Obstacle(Cause.SCORE, "score", text, Obstacle.UNTIL_NEWS));
     }
 
     boolean allowsPrefetch(ItemPlacement item, Region region) {

@@ -18,11 +18,9 @@ record FollowLastDecider(DecisionGate gate) implements PlacementDecider {
         if (target.equals(item.homeRegion())) {
             return List.of();
         }
-        Optional<String> refusal = gate.constraints().refusalOfMove(item.item(), target);
+        Optional<Obstacle> refusal = gate.refusal(item, target, Obstacle.UNTIL_NEWS);
         if (refusal.isPresent()) {
-            return Proposals.stay(item, target, new Obstacle(refusal.get(), refusal.get(), Obstacle.UNTIL_NEWS), now)
-                    .stream()
-                    .toList();
+            return Proposals.stay(item, target, refusal.get(), now).stream().toList();
         }
         if (item.pendingTarget(now).isPresent()) {
             return List.of();

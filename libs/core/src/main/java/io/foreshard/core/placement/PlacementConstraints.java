@@ -63,6 +63,16 @@ public final class PlacementConstraints {
 
     /** Why this item may not have its home in this region, or empty if it may. */
     public Optional<String> refusalOfMove(ItemId item, Region target) {
+        Optional<String> refusal = refusalOfHome(item, target);
+        if (refusal.isEmpty() && partitionFor(item, target).isEmpty()) {
+            return Optional.of("no partition of " + target
+                    + " accepts the item: full, draining, unreachable, or no PostgreSQL for a table group");
+        }
+        return refusal;
+    }
+
+    /** The same, whatever state the region's partitions are in. */
+    Optional<String> refusalOfHome(ItemId item, Region target) {
         Optional<String> refusal = refusalOfPrefetch(item, target);
         if (refusal.isPresent()) {
             return refusal;
@@ -71,10 +81,6 @@ public final class PlacementConstraints {
         Optional<PartitionId> pin = policy.flatMap(OperatorPolicy::pinnedPartition);
         if (pin.isPresent() && !topology.regionOf(pin.get()).equals(Optional.of(target))) {
             return Optional.of("policy " + policy.get().id() + " pins the item to " + pin.get());
-        }
-        if (partitionFor(item, target).isEmpty()) {
-            return Optional.of("no partition of " + target
-                    + " accepts the item: full, draining, unreachable, or no PostgreSQL for a table group");
         }
         return Optional.empty();
     }

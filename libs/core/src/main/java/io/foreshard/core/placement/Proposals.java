@@ -56,7 +56,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits) {
         if (estimate.benefit().meanMillis() <= 0) {
             String text = "a move would cost " + Numbers.format(prices.move() * prices.unitMillis())
                     + " ms and is not expected to save that much: " + describe(estimate);
-            return stay(item, target, new Obstacle("benefit", text, Obstacle.UNTIL_NEWS), now);
+            return stay(item, target, new Obstacle(Standing.Cause.BENEFIT, "benefit", text, Obstacle.UNTIL_NEWS), now);
         }
         return Optional.of(move(item, wish, plan, estimate, prices, now));
     }
@@ -120,7 +120,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits) {
 
     private static Obstacle patience(ItemPlacement item, AccessCosts prices) {
         String text = "a run of " + item.run.length() + " is not enough: " + describeLeader(item, prices);
-        return new Obstacle("patience", text, Obstacle.UNTIL_NEWS);
+        return new Obstacle(Standing.Cause.PATIENCE, "patience", text, Obstacle.UNTIL_NEWS);
     }
 
     /** A rule that has just been elected may have followed earlier runs that the item has not. The present run is then too short to explain the move. */
@@ -153,6 +153,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits) {
             return Optional.empty();
         }
         item.reasons.publish(obstacle.key(), now.toEpochMilli());
-        return Optional.of(new PlacementDecision.Stay(item.item(), item.homeRegion(), region, obstacle.text()));
+        return Optional.of(
+                new PlacementDecision.Stay(item.item(), item.homeRegion(), region, obstacle.cause(), obstacle.text()));
     }
 }

@@ -106,11 +106,33 @@ public final class StayBook {
 
     /** Ends what is booked; the next part begins here, and for one that begins with a move the best in hindsight starts here, too. */
     private Stay close(RegionPrices prices, Instant now, Region next) {
-        double move = moved ? prices.move() : 0;
-        double saved = previous == null ? 0 : unmoved - paid - move;
-        savedBefore += saved;
+        savedBefore += saved(prices);
+        Stay stay = figures(prices, now, next.equals(previous) && savedBefore < 0);
+        beginMillis = now.toEpochMilli();
+        moved = false;
+        predictedMillis = 0;
+        forecast = ExpectedDemand.NONE;
+        accesses = 0;
+        remote = 0;
+        paid = 0;
+        unmoved = 0;
+        optimum = new double[0];
+        return stay;
+    }
+
+    /** Returns how many accesses were booked since the last move, or since the last part ended. */
+    public long accesses() {
+        return accesses;
+    }
+
+    /** Returns the figures of what is booked so far. The stay goes on. */
+    public Stay open(RegionPrices prices, Instant now) {
+        return figures(prices, now, false);
+    }
+
+    private Stay figures(RegionPrices prices, Instant now, boolean returned) {
         double unit = prices.unitMillis();
-        Stay stay = new Stay(
+        return new Stay(
                 home,
                 previous,
                 Instant.ofEpochMilli(beginMillis),
@@ -122,20 +144,18 @@ public final class StayBook {
                         .orElse(null),
                 moved,
                 predictedMillis,
-                saved * unit,
-                (paid + move) * unit,
+                saved(prices) * unit,
+                (paid + moveCost(prices)) * unit,
                 optimum.length == 0 ? 0 : prices.resume(optimum, home).cost() * unit,
-                next.equals(previous) && savedBefore < 0);
-        beginMillis = now.toEpochMilli();
-        moved = false;
-        predictedMillis = 0;
-        forecast = ExpectedDemand.NONE;
-        accesses = 0;
-        remote = 0;
-        paid = 0;
-        unmoved = 0;
-        optimum = new double[0];
-        return stay;
+                returned);
+    }
+
+    private double saved(RegionPrices prices) {
+        return previous == null ? 0 : unmoved - paid - moveCost(prices);
+    }
+
+    private double moveCost(RegionPrices prices) {
+        return moved ? prices.move() : 0;
     }
 
     /** What {@link #readFrom} continues from. */

@@ -37,6 +37,12 @@ final class StayReasons {
         published = NONE;
     }
 
+    /** Makes any reason news that may be published at once. */
+    void reset() {
+        published = NONE;
+        publishedMillis = ItemPlacement.NEVER;
+    }
+
     void writeTo(DataOutput out) throws IOException {
         out.writeInt(published);
         out.writeLong(publishedMillis);

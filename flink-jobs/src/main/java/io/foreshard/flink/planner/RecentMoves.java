@@ -1,0 +1,74 @@
+package io.foreshard.flink.planner;
+
+import io.foreshard.flink.wire.RecordType;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.flink.api.common.functions.RuntimeContext;
+import org.apache.flink.api.common.state.MapState;
+import org.apache.flink.api.common.state.MapStateDescriptor;
+import org.apache.flink.api.common.state.StateTtlConfig;
+import org.apache.flink.api.common.typeinfo.Types;
+
+/**
+ * How the last migrations of the customer at hand have ended, so that they can be told without a search of the topic. A customer can be moved without ever
+ * being accessed, so this state expires by itself and not with the items. Not thread-safe.
+ */
+final class RecentMoves {
+
+    static final int MAX_MOVES = 10;
+
+    private static final Set<MigrationState> OUTCOMES =
+            EnumSet.of(MigrationState.COMMITTED, MigrationState.ABORTED, MigrationState.REFUSED);
+
+    private final MapState<String, MigrationEvent> byMigration;
+
+    /** @param timeToLive clock time */
+    RecentMoves(RuntimeContext context, Duration timeToLive) {
+        MapStateDescriptor<String, MigrationEvent> descriptor =
+                new MapStateDescriptor<>("recent-moves", Types.STRING, RecordType.ofRecord(MigrationEvent.class));
+        descriptor.enableTimeToLive(
+                StateTtlConfig.newBuilder(timeToLive).cleanupFullSnapshot().build());
+        byMigration = context.getMapState(descriptor);
+    }
+
+    /** Keeps the event if it is an outcome. A request that is delivered again is refused as a repeat, so a refusal replaces nothing. */
+    void add(MigrationEvent event) throws Exception {
+        if (!OUTCOMES.contains(event.getState())
+                || (event.getState() == MigrationState.REFUSED && byMigration.contains(event.getMigrationId()))) {
+            return;
+        }
+        byMigration.put(event.getMigrationId(), event);
+        List<MigrationEvent> all = all();
+        if (all.size() > MAX_MOVES) {
+            byMigration.remove(dispensable(all).getMigrationId());
+        }
+    }
+
+    /** Many failed attempts must not push out the move that says why the customer is where it is. */
+    private static MigrationEvent dispensable(List<MigrationEvent> oldestFirst) {
+        long commits = oldestFirst.stream().filter(RecentMoves::isCommit).count();
+        return commits == 1 && isCommit(oldestFirst.get(0)) ? oldestFirst.get(1) : oldestFirst.get(0);
+    }
+
+    private static boolean isCommit(MigrationEvent event) {
+        return event.getState() == MigrationState.COMMITTED;
+    }
+
+    /** Returns the outcomes, oldest first. */
+    List<MigrationEvent> all() throws Exception {
+        List<MigrationEvent> events = new ArrayList<>();
+        byMigration.values().forEach(events::add);
+        events.sort(Comparator.comparingLong(MigrationEvent::getEventTime).thenComparing(MigrationEvent::getId));
+        return events;
+    }
+
+    void clear() {
+        byMigration.clear();
+    }
+}

@@ -1,0 +1,85 @@
+package io.foreshard.flink.queries;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.TimeScale;
+import io.foreshard.flink.wire.JobWiring;
+import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.RecordSink;
+import io.foreshard.flink.wire.RecordSource;
+import io.foreshard.flink.wire.RecordType;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.Topic;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.streaming.api.TimerService;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
+import org.apache.flink.util.OutputTag;
+
+/**
+ * The way of a query into a job, and of its report out of it. A query goes to the instance that has its customer's state, so the answer takes no longer with a
+ * million customers than with ten.
+ */
+public final class Queries {
+
+    public static final OutputTag<CustomerReport> REPORTS =
+            new OutputTag<>("customer-reports", RecordType.ofRecord(CustomerReport.class));
+
+    /** A report describes at most so many items, those that were used last. */
+    public static final int MAX_ITEMS = 20;
+
+    /** Nobody waits this long for an explanation. The margin is for clocks that differ. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private Queries() {}
+
+    /** Returns all queries. They have no event time. */
+    public static SingleOutputStreamOperator<CustomerQuery> read(JobWiring wiring) {
+        SingleOutputStreamOperator<Received<CustomerQuery>> received =
+                wiring.read(RecordSource.of(CustomerQuery.class, Topic.CUSTOMER_QUERIES)
+                        .checkedBy(query ->
+                                ItemId.violation(query.getCustomerId(), Objects.toString(query.getItemId(), "any"))));
+        FlatMapFunction<Received<CustomerQuery>, CustomerQuery> value = (record, out) -> {
+            if (!record.tombstone()) {
+                out.collect(record.value());
+            }
+        };
+        return received.flatMap(value)
+                .returns(RecordType.ofRecord(CustomerQuery.class))
+                .name("queries")
+                .setParallelism(received.getParallelism())
+                .uid("queries");
+    }
+
+    /** Publishes the {@link #REPORTS} of an operator. Somebody is waiting for them, so they never wait for a checkpoint. */
+    public static void writeReports(SingleOutputStreamOperator<?> operator, JobWiring wiring) {
+        RecordSink.Keying<CustomerReport> byQuery =
+                report -> report.getQueryId().getBytes(StandardCharsets.UTF_8);
+        wiring.writeAtOnce(
+                operator.getSideOutput(REPORTS),
+                new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery));
+    }
+
+    /** Returns whether the query asks for an explanation and is recent. A job that starts without a savepoint reads all old ones. */
+    public static boolean wantsExplanation(CustomerQuery query, TimerService timers) {
+        return query.getKind() == QueryKind.EXPLAIN
+                && query.getTimestamp() >= timers.currentProcessingTime() - PATIENCE.toMillis();
+    }
+
+    /** Begins a report with what both jobs tell. */
+    public static CustomerReport.Builder report(
+            CustomerQuery query, ReportingJob job, TimerService timers, TimeScale timeScale) {
+        long clock = timers.currentProcessingTime();
+        long watermark = timers.currentWatermark();
+        return CustomerReport.newBuilder()
+                .setQueryId(query.getId())
+                .setJob(job)
+                .setTimestamp(clock)
+                .setEventTimeNow(timeScale.toEventMillis(clock))
+                .setWatermark(watermark == Long.MIN_VALUE ? null : watermark);
+    }
+}
