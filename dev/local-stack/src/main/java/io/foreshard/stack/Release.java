@@ -100,7 +100,7 @@ public record Release(Path project, String command) {
         arguments.addAll(List.of("--config", configuration.toString()));
         if (!equals(CURRENT)) {
             List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-            return Programs.run(JavaProgram.command(options, classPath(), command, arguments));
+            return Programs.runApart(JavaProgram.command(options, classPath(), command, arguments));
         }
         StringWriter out = new StringWriter();
         int code = Foreshard.run(new PrintWriter(out), arguments.toArray(String[]::new));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,17 @@ public final class Programs {
         } catch (IOException e) {
             throw new ServerException(Reason.PROCESS, "cannot start " + command.get(0) + ": " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Runs a program to its end in a session of its own. Linux shares the processors out by session, so beside a dozen busy servers and this process's own
+     * threads, a program in this session may get too little time for its timeouts.
+     */
+    public static Result runApart(List<String> command) {
+        List<String> apart = new ArrayList<>();
+        find("setsid").ifPresent(setsid -> apart.addAll(List.of(setsid.toString(), "--wait")));
+        apart.addAll(command);
+        return run(apart);
     }
 
     /**

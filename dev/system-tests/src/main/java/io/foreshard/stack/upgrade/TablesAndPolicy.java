@@ -27,6 +27,9 @@ final class TablesAndPolicy implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    /** Release c5d631fc waits only 3 s for a connection, which a cold JVM on a busy machine can miss. */
+    private static final int INSTALL_ATTEMPTS = 3;
+
     private final LocalStack stack;
     private final ProgressLog progress;
     private final ShopClients shop;
@@ -58,11 +61,19 @@ final class TablesAndPolicy implements AutoCloseable {
     /** Installs the table group as the release that runs now needs it, and returns when a customer has moved. */
     void reinstall() throws InterruptedException {
         progress.log("foreshard tables install");
-        Programs.Result result = stack.installed().foreshard(stack.configurationFile(), "tables", "install", Shop.ITEM);
+        Programs.Result result = install();
+        for (int attempt = 1; result.exitCode() != 0 && attempt < INSTALL_ATTEMPTS; attempt++) {
+            progress.log("once more, after: " + result.output().strip());
+            result = install();
+        }
         if (result.exitCode() != 0) {
             throw new StackException("foreshard tables install failed: " + result.output());
         }
         awaitMove();
+    }
+
+    private Programs.Result install() {
+        return stack.installed().foreshard(stack.configurationFile(), "tables", "install", Shop.ITEM);
     }
 
     private void awaitMove() throws InterruptedException {
