@@ -10,6 +10,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.partitions.etcd.OperatorControls;
@@ -48,7 +49,8 @@ class MigrationListingTest {
                 since,
                 "REQUESTED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
         return new StoredRecord(record, 9, 9);
     }
 

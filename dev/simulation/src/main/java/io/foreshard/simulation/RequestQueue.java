@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +56,8 @@ final class RequestQueue {
                     now,
                     Cause.REQUESTED.name(),
                     Optional.empty(),
-                    reverses);
+                    reverses,
+                    Origin.UNKNOWN);
         }
     }
 

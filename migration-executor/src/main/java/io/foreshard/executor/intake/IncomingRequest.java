@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.schemas.MigrationRequest;
@@ -63,6 +64,7 @@ record IncomingRequest(
                 now,
                 "REQUESTED",
                 Optional.ofNullable(request.getGroup()),
-                Optional.ofNullable(request.getReverses()));
+                Optional.ofNullable(request.getReverses()),
+                new Origin(request.getTrigger().name(), request.getReason()));
     }
 }

@@ -91,6 +91,8 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setVerdict(request.getVerdict().name())
                 .setPredictedArrival(request.getPredictedArrival())
                 .setGroup(request.getGroup())
+                .setTrigger(request.getTrigger().name())
+                .setReason(request.getReason())
                 .build();
     }
 
@@ -112,7 +114,9 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setTimestamp(now.toEpochMilli())
                 .setEventTime(timeScale.toEventTime(now).toEpochMilli())
                 .setVerdict(Verdict.CONFIDENT.name())
-                .setGroup(move.id());
+                .setGroup(move.id())
+                .setTrigger(move.trigger())
+                .setReason(move.reason());
     }
 
     private MigrationEvent.Builder base(MigrationRecord record, MigrationState state, Instant at) {
@@ -132,7 +136,14 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setEventTime(timeScale.toEventTime(at).toEpochMilli())
                 .setVerdict(record.verdict().name())
                 .setPredictedArrival(eventMillis(record.predictedArrival()))
-                .setGroup(record.group().orElse(null));
+                .setGroup(record.group().orElse(null))
+                .setTrigger(record.origin().trigger())
+                .setReason(isBeforeOutcome(state) ? "" : record.origin().reason());
+    }
+
+    /** The steps of the copy would only repeat the reason, and make the topic larger. */
+    private static boolean isBeforeOutcome(MigrationState state) {
+        return state.compareTo(MigrationState.REGISTERED) > 0 && state.compareTo(MigrationState.COMMITTED) < 0;
     }
 
     private @Nullable Long eventMillis(Optional<Instant> clock) {

@@ -13,6 +13,7 @@ import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.core.migration.Verdict;
@@ -46,7 +47,8 @@ class MigrationEventsTest {
                 NOW,
                 "PROCEEDED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
         return new MigrationProtocol(MigrationLimits.DEFAULTS)
                 .takeOver(new StoredRecord(record, 7, 9), "executor-2.b", NOW)
                 .next();

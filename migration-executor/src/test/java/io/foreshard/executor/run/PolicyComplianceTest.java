@@ -12,6 +12,7 @@ import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
@@ -56,7 +57,8 @@ class PolicyComplianceTest {
                 NOW,
                 "REQUESTED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
         MigrationProtocol protocol = new MigrationProtocol(MigrationLimits.DEFAULTS);
         Migration claiming = protocol.takeOver(new StoredRecord(record, 9, 9), "executor-2", NOW)
                 .next();

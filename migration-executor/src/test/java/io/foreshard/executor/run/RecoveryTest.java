@@ -9,6 +9,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.partitions.etcd.MigrationRecords.Listing;
@@ -43,7 +44,8 @@ class RecoveryTest {
                 now,
                 "PROCEEDED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
         return new StoredRecord(record, 7, 9);
     }
 

@@ -12,6 +12,7 @@ import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
@@ -118,7 +119,8 @@ class RetriesTest {
                 START,
                 "PROCEEDED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
         Migration claiming = protocol.takeOver(new StoredRecord(record, 7, 9), "executor-2", now)
                 .next();
         return step(claiming, new Signal.Persisted(claiming.ticket(), new StoredRecord(claiming.record(), 7, 10)));

@@ -13,6 +13,7 @@ import io.foreshard.core.migration.MigrationLimits;
 import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
@@ -138,7 +139,8 @@ class RunningMigrationTest {
                 now,
                 "PROCEEDED",
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
     }
 
     private static final class Unobserved implements MigrationObserver, RunningMigration.Listener {

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param predictedArrival clock time of the first predicted access from the target's region
  * @param stateSince clock time of the latest transition
  * @param cause stable code of the latest transition's cause
+ * @param origin why it was requested
  */
 public record MigrationRecord(
         String migrationId,
@@ -36,7 +37,8 @@ public record MigrationRecord(
         Instant stateSince,
         String cause,
         Optional<String> group,
-        Optional<String> reverses) {
+        Optional<String> reverses,
+        Origin origin) {
 
     public MigrationRecord {
         if (claim < 1) {
@@ -80,6 +82,7 @@ public record MigrationRecord(
                 since,
                 newCause,
                 group,
-                reverses);
+                reverses,
+                origin);
     }
 }

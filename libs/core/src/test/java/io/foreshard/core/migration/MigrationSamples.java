@@ -58,7 +58,8 @@ final class MigrationSamples {
                 START,
                 Cause.REQUESTED.name(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Origin.UNKNOWN);
     }
 
     static StoredRecord stored(MigrationRecord record, long revision) {

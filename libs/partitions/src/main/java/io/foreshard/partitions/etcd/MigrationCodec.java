@@ -9,6 +9,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import java.time.Instant;
@@ -47,6 +48,10 @@ final class MigrationCodec {
         record.predictedArrival().map(Instant::toEpochMilli).ifPresent(at -> node.put("predictedArrival", at));
         record.group().ifPresent(group -> node.put("group", group));
         record.reverses().ifPresent(reversed -> node.put("reverses", reversed));
+        if (!record.origin().equals(Origin.UNKNOWN)) {
+            node.put("trigger", record.origin().trigger())
+                    .put("reason", record.origin().reason());
+        }
         return node;
     }
 
@@ -76,6 +81,9 @@ final class MigrationCodec {
                 Json.instant(node, "stateSince"),
                 Json.text(node, "cause"),
                 Json.optionalText(node, "group"),
-                Json.optionalText(node, "reverses"));
+                Json.optionalText(node, "reverses"),
+                new Origin(
+                        Json.optionalText(node, "trigger").orElse(""),
+                        Json.optionalText(node, "reason").orElse("")));
     }
 }

@@ -7,6 +7,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.servers.EtcdServer;
@@ -63,7 +64,8 @@ final class Fixtures {
                 NOW,
                 "requested",
                 Optional.of("group-1"),
-                Optional.empty());
+                Optional.empty(),
+                new Origin("RUN", "a run of 3"));
     }
 
     static MigrationRecord in(MigrationState state, MigrationRecord old) {
@@ -83,7 +85,8 @@ final class Fixtures {
                 NOW,
                 "test",
                 old.group(),
-                old.reverses());
+                old.reverses(),
+                old.origin());
     }
 
     /** Locks of an executor-1 that lives as long as its client. */
