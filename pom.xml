@@ -33,6 +33,7 @@
     <module>libs/configuration</module>
     <module>libs/logs</module>
     <module>libs/partitions</module>
+    <module>libs/operations</module>
     <module>libs/report</module>
     <module>libs/whatif</module>
     <!-- Tools for trying, testing and measuring; the archive holds none of them -->
@@ -123,6 +124,7 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-flink-runtime</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-demo</artifactId><version>${project.version}</version></dependency>

@@ -20,6 +20,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -2,14 +2,21 @@ package io.foreshard.cli;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.operations.ActionResult;
+import io.foreshard.operations.Author;
+import io.foreshard.operations.Operations;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.runtime.VisibleText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +28,7 @@ final class ControlCommands {
     private ControlCommands() {}
 
     @Command(name = "hold", description = "Lets migrations copy an item, but not switch its home until the hold ends.")
-    static final class Hold extends EtcdCommand {
+    static final class Hold extends ActionCommand {
 
         @Parameters(paramLabel = "CUSTOMER:ITEM")
         private String item = "";
@@ -29,54 +36,46 @@ final class ControlCommands {
         @Option(names = "--end", description = "Ends the hold: migrations that are ready complete")
         private boolean end;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the other operators")
-        private String reason = "by an operator";
+        @Mixin
+        private AuthorOptions author = new AuthorOptions();
 
         @Override
-        String run(EtcdClient client) {
+        String run(Operations operations) {
             ItemId id = ItemId.parse(item);
-            ControlKeys keys = new ControlKeys(client);
-            if (end) {
-                keys.endHold(id);
-                return VisibleText.of(item) + " is not held";
-            }
-            keys.hold(id, reason);
-            return VisibleText.of(item) + " is held: migrations copy it and wait; end it with --end";
+            return end
+                    ? operations.release(id, author.author()).text()
+                    : operations.hold(id, author.author()).text() + "; end it with --end";
         }
     }
 
     @Command(name = "pause", description = "Stops new migrations and freezes, everywhere or for one region or item.")
-    static final class Pause extends EtcdCommand {
+    static final class Pause extends ActionCommand {
 
         @Mixin
         private PauseScope scope = new PauseScope();
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the other operators")
-        private String reason = "by an operator";
+        @Mixin
+        private AuthorOptions author = new AuthorOptions();
 
         @Override
-        String run(EtcdClient client) {
-            ControlKeys keys = new ControlKeys(client);
-            scope.apply(
-                    deployment,
-                    region -> keys.pause(region, reason),
-                    item -> keys.pause(item, reason),
-                    () -> keys.pauseAll(reason));
-            return "migrations are paused: " + scope + "; end it with: foreshard resume";
+        String run(Operations operations) {
+            Author by = author.author();
+            return scope.apply(region -> operations.pause(region, by), item -> operations.pauseItem(item, by))
+                    + "; end it with: foreshard resume";
         }
     }
 
     @Command(name = "resume", description = "Ends a pause; takes the same options.")
-    static final class Resume extends EtcdCommand {
+    static final class Resume extends ActionCommand {
 
         @Mixin
         private PauseScope scope = new PauseScope();
 
         @Override
-        String run(EtcdClient client) {
-            ControlKeys keys = new ControlKeys(client);
-            scope.apply(deployment, keys::resume, keys::resume, keys::resumeAll);
-            return "this pause has ended: " + scope + "; foreshard limit shows those that remain";
+        String run(Operations operations) {
+            Author by = AuthorOptions.loginUser();
+            return scope.apply(region -> operations.resume(region, by), item -> operations.resumeItem(item, by))
+                    + "; foreshard status shows those that remain";
         }
     }
 
@@ -99,6 +98,9 @@ final class ControlCommands {
         @Option(names = "--end", description = "Removes the limit: the configured value applies again")
         private boolean end;
 
+        @Mixin
+        private AuthorOptions author = new AuthorOptions();
+
         @Override
         protected int run() {
             if (!name.isEmpty() && !ControlKeys.LIMITS.contains(name)) {
@@ -108,14 +110,14 @@ final class ControlCommands {
                 throw wrongUse("limit " + name + ": expected a value of 0 or more, or --end");
             }
             try (EtcdClient client = deployment.etcd()) {
-                ControlKeys keys = new ControlKeys(client);
+                ControlKeys keys = new ControlKeys(client, author.author().name());
                 if (name.isEmpty()) {
                     show(keys.read());
                 } else if (end) {
                     keys.unlimit(name);
                     out().println("the configured value of " + name + " applies again");
                 } else {
-                    keys.limit(name, value);
+                    keys.limit(name, value, author.author().reason());
                     out().println(name + " is " + value + " for every executor; remove it with --end");
                 }
                 return 0;
@@ -123,6 +125,11 @@ final class ControlCommands {
         }
 
         private void show(OperatorControls set) {
+            boolean nothing = set.equals(new OperatorControls(
+                    false, Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Set.of(), Map.of(), false));
+            if (nothing) {
+                err().println("nothing is paused, held, drained or limited"); // programs read the lines alone
+            }
             if (set.allPaused()) {
                 out().println("pause\teverything");
             }
@@ -151,25 +158,16 @@ final class ControlCommands {
         @Option(names = "--item", paramLabel = "CUSTOMER:ITEM", description = "Only this item")
         private String item = "";
 
-        void apply(Deployment deployment, Consumer<Region> ofRegion, Consumer<ItemId> ofItem, Runnable ofEverything) {
-            if (!region.isEmpty()) {
-                ofRegion.accept(deployment.knownRegion(region));
+        /** @param ofRegion gets null for everything */
+        String apply(Function<@Nullable Region, ActionResult> ofRegion, Function<ItemId, ActionResult> ofItem) {
+            List<ActionResult> results = new ArrayList<>();
+            if (!region.isEmpty() || item.isEmpty()) {
+                results.add(ofRegion.apply(region.isEmpty() ? null : new Region(region)));
             }
             if (!item.isEmpty()) {
-                ofItem.accept(ItemId.parse(item));
+                results.add(ofItem.apply(ItemId.parse(item)));
             }
-            if (region.isEmpty() && item.isEmpty()) {
-                ofEverything.run();
-            }
-        }
-
-        @Override
-        public String toString() {
-            String named = Stream.of(region, item)
-                    .filter(name -> !name.isEmpty())
-                    .map(VisibleText::of)
-                    .collect(Collectors.joining(" and "));
-            return named.isEmpty() ? "everything" : named;
+            return results.stream().map(ActionResult::text).collect(Collectors.joining("; "));
         }
     }
 }

@@ -4,15 +4,14 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.operations.Operations;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.ConfiguredPartitions;
-import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +19,6 @@ import picocli.CommandLine.Option;
 
 /** The options that every command takes, and the way from them to the servers. For one execution by one thread. */
 public final class Deployment {
-
-    /** A command's JVM is cold, and on a busy machine its first connection takes longer than a service may wait. */
-    private static final PartitionOptions.Timeouts PATIENT =
-            new PartitionOptions.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(15), Duration.ofSeconds(20));
 
     @Option(
             names = "--config",
@@ -65,9 +60,19 @@ public final class Deployment {
     }
 
     public AsyncPartitionStore store(PartitionConfiguration partition) {
-        return PartitionStores.open(ConfiguredPartitions.options(configuration(), partition, region())
-                .withMaximumConnections(2)
-                .withTimeouts(PATIENT));
+        return Servers.openStore(configuration(), partition, region());
+    }
+
+    public TopicReading reading(Topic topic) {
+        return new TopicReading(configuration().kafka(), region(), topic);
+    }
+
+    public Servers servers() {
+        return new Servers(configuration(), region());
+    }
+
+    Operations operations() {
+        return Operations.open(configuration(), region());
     }
 
     Region knownRegion(String name) {

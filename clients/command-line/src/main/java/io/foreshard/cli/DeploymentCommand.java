@@ -1,6 +1,8 @@
 package io.foreshard.cli;
 
+import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +39,15 @@ public abstract class DeploymentCommand implements Callable<Integer> {
 
     protected final PrintWriter err() {
         return spec.commandLine().getErr();
+    }
+
+    /** Prints a heading with indented lines after an empty line, unless there are no lines. */
+    final void printSection(String heading, List<String> lines) {
+        if (!lines.isEmpty()) {
+            out().println();
+            out().println(VisibleText.of(heading));
+            lines.forEach(line -> out().println("  " + VisibleText.of(line)));
+        }
     }
 
     /** Ends the command with this message, its usage and code 2. */

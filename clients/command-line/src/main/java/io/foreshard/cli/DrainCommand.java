@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -59,8 +60,8 @@ final class DrainCommand extends DeploymentCommand {
     @Option(names = "--end", description = "Allows migrations into it again, and ends an evacuation")
     private boolean end;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the other operators")
-    private String reason = "by an operator";
+    @Mixin
+    private AuthorOptions author = new AuthorOptions();
 
     @Override
     protected int run() throws InterruptedException {
@@ -71,7 +72,7 @@ final class DrainCommand extends DeploymentCommand {
             throw wrongUse("--timeout needs --evacuate and no negative value");
         }
         try (EtcdClient client = deployment.etcd()) {
-            ControlKeys keys = new ControlKeys(client);
+            ControlKeys keys = new ControlKeys(client, author.author().name());
             // The drain of a partition that was removed can still be ended.
             PartitionId id = end && keys.read().isDraining(new PartitionId(partition))
                     ? new PartitionId(partition)
@@ -82,7 +83,7 @@ final class DrainCommand extends DeploymentCommand {
             if (end) {
                 keys.endDrain(id);
             } else {
-                keys.drain(id, reason);
+                keys.drain(id, author.author().reason());
             }
             new Evacuations(client).forgetProgress(id);
             out().println(
@@ -94,12 +95,12 @@ final class DrainCommand extends DeploymentCommand {
     }
 
     private int evacuate(EtcdClient client, PartitionId id) throws InterruptedException {
-        ControlKeys keys = new ControlKeys(client);
+        ControlKeys keys = new ControlKeys(client, author.author().name());
         OperatorControls controls = keys.read();
         if (!controls.evacuating().contains(id)) {
             requireOtherHomes(id, controls);
             new Evacuations(client).forgetProgress(id);
-            keys.evacuate(id, reason);
+            keys.evacuate(id, author.author().reason());
         }
         print("evacuating " + id + "; the executors continue if you interrupt this, until: foreshard drain " + id
                 + " --end");

@@ -1,5 +1,7 @@
 package io.foreshard.cli;
 
+import io.foreshard.operations.LedgerTotals;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -11,18 +13,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ledger",
         description = {
-            "Prints what placement has achieved: treated customers beside the control group, predicted beside actual"
-                    + " savings.",
-            "A stay of an item in a partition counts when it has ended, a long one day by day."
-        })
+            "Prints what placement has achieved, with predicted beside actual savings.",
+            "It sums stays: a stay is the time that an item spends at one home. One that still goes on counts with its latest figures.",
+            "The columns are: treated, the customers that the planner may move; control, those that it never moves; and imposed, the stays after a move by an operator or a policy."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  foreshard ledger --since 7d")
 final class LedgerCommand extends DeploymentCommand {
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description =
-                    "Only stays that ended since then (event time, UTC): today, yesterday, 2026-01-31 or 2026-01-31T08:00:00Z;"
-                            + " default: all that the topic still holds",
+            description = "Only stays that went on until then or later (event time, UTC): " + Since.FORMS
+                    + "; default: all that the topic still holds",
             converter = Since.class)
     private @Nullable Instant since;
 
@@ -32,7 +35,8 @@ final class LedgerCommand extends DeploymentCommand {
     @Option(
             names = "--why",
             paramLabel = "CUSTOMER",
-            description = "Print why this customer's items have not moved: one line each time that the reason changed")
+            description =
+                    "Print why this customer's items have not moved: one line each time that the reason changed. foreshard explain says more")
     private @Nullable String why;
 
     @Override
@@ -43,7 +47,7 @@ final class LedgerCommand extends DeploymentCommand {
     /** The ledger is keyed by customer, so one of its Kafka partitions holds all reasons. */
     private int printReasons(String customer) {
         LedgerReasons reasons = new LedgerReasons(customer, since == null ? Long.MIN_VALUE : since.toEpochMilli());
-        try (TopicReading ledger = new TopicReading(deployment, Topic.PLACEMENT_LEDGER)) {
+        try (TopicReading ledger = deployment.reading(Topic.PLACEMENT_LEDGER)) {
             ledger.partitionOf(
                     RecordKeys.ofCustomer(customer), ledger.decoding(LedgerEntry.class, reasons::add, err()::println));
         }
@@ -53,7 +57,7 @@ final class LedgerCommand extends DeploymentCommand {
 
     private int printTotals() {
         LedgerTotals totals = new LedgerTotals(since == null ? Long.MIN_VALUE : since.toEpochMilli());
-        try (TopicReading ledger = new TopicReading(deployment, Topic.PLACEMENT_LEDGER)) {
+        try (TopicReading ledger = deployment.reading(Topic.PLACEMENT_LEDGER)) {
             ledger.all(ledger.decoding(LedgerEntry.class, totals::add, err()::println));
         }
         out().print(json ? totals.json() + "\n" : totals.table());

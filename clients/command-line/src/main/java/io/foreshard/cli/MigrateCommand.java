@@ -8,6 +8,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,6 +44,9 @@ final class MigrateCommand extends RequestCommand {
     @Option(names = "--dry-run", description = "Changes nothing: prints the steps, and what is known to block them")
     private boolean dryRun;
 
+    @Mixin
+    private AuthorOptions author = new AuthorOptions();
+
     @Override
     void checkArguments() {
         if (dryRun && waits()) {
@@ -59,6 +64,10 @@ final class MigrateCommand extends RequestCommand {
                 : migrate(client, id, target);
     }
 
+    private OperatorRequests requests() {
+        return OperatorRequests.by(deployment.configuration(), author.author());
+    }
+
     private int migrate(EtcdClient client, ItemId id, PartitionId target) {
         Home home = new ShardMap(client).locate(id).home();
         if (home.partition().equals(target)) {
@@ -67,7 +76,7 @@ final class MigrateCommand extends RequestCommand {
         if (dryRun) {
             return dryRun(client, Map.of(id, home), target);
         }
-        MigrationRequest request = Requests.of(deployment, id, home, target);
+        MigrationRequest request = requests().of(id, home, target);
         return request(client, List.of(request), request.getId());
     }
 
@@ -96,9 +105,8 @@ final class MigrateCommand extends RequestCommand {
         if (!asWhole) {
             err().println("an executor of an earlier release is running, so only the items that exist now are moved");
         }
-        List<MigrationRequest> requests = asWhole
-                ? List.of(Requests.of(deployment, all, home, target))
-                : Requests.ofGroup(deployment, homes, target);
+        List<MigrationRequest> requests =
+                asWhole ? List.of(requests().of(all, home, target)) : requests().ofGroup(homes, target);
         String group = asWhole ? requests.get(0).getId() : requests.get(0).getGroup();
         return request(client, requests, homes.size() + " migrations, group " + group);
     }

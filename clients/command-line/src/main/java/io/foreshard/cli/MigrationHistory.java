@@ -1,6 +1,7 @@
 package io.foreshard.cli;
 
 import io.foreshard.core.migration.Cause;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -29,7 +30,7 @@ final class MigrationHistory {
     static MigrationHistory ofCustomer(Deployment deployment, String customerId) {
         MigrationHistory history =
                 new MigrationHistory(event -> event.getCustomerId().equals(customerId));
-        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             var reader = events.decoding(MigrationEvent.class, history::add, unreadable -> {});
             events.partitionOf(RecordKeys.ofCustomer(customerId), reader);
         }
@@ -39,7 +40,7 @@ final class MigrationHistory {
     /** Reads the events of some migrations from a time on. */
     static MigrationHistory ofMigrations(Deployment deployment, Collection<String> ids, Instant since) {
         MigrationHistory history = new MigrationHistory(event -> ids.contains(event.getMigrationId()));
-        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             events.since(since, Long.MAX_VALUE, events.decoding(MigrationEvent.class, history::add, unreadable -> {}));
         }
         return history;

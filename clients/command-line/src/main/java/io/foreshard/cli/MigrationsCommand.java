@@ -3,6 +3,7 @@ package io.foreshard.cli;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.etcd.CleanUpObstacles;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
@@ -29,7 +30,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "migrations",
-        description = "Lists the migrations under way, cooldowns included, and what blocks them; or watches them.")
+        description = "Lists the migrations under way, cooldowns included, and what blocks them; or watches them.",
+        footerHeading = "%nExample:%n",
+        footer = "  foreshard migrations alice --why")
 final class MigrationsCommand extends DeploymentCommand {
 
     /** Between the planner, which dates its requests, and Kafka. */
@@ -66,7 +69,7 @@ final class MigrationsCommand extends DeploymentCommand {
     private void watch() {
         PrintWriter lines = new PrintWriter(out(), true);
         String topic = deployment.topicName(Topic.MIGRATION_EVENTS);
-        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             events.follow(
                     () -> lines.println("watching " + topic + "; stop with Ctrl-C"),
                     events.decoding(MigrationEvent.class, event -> lines.println(line(event)), lines::println));
@@ -100,12 +103,25 @@ final class MigrationsCommand extends DeploymentCommand {
                     out().println(MigrationListing.HEADER); // on a terminal; programs read the lines alone
                 }
                 table.lines(chosen).forEach(out()::println);
+                if (chosen.isEmpty()) {
+                    err().println(nothingFound());
+                }
             }
             printCustomerMoves(client);
         }
         if (why && !of.isEmpty()) {
             printLatestFailures();
         }
+    }
+
+    private String nothingFound() {
+        boolean ended = state != null && state.isTerminal();
+        return (ended
+                        ? "a migration in state " + state + " has ended"
+                        : state == null && of.isEmpty()
+                                ? "no migration is under way"
+                                : "no such migration is under way")
+                + "; past moves are listed by: foreshard history";
     }
 
     /** The move of a whole customer consists of migrations of items. The lines go to standard error, since programs read the table. */
@@ -140,7 +156,7 @@ final class MigrationsCommand extends DeploymentCommand {
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.now());
         Consumer<MigrationRequest> note = request -> reasons.replace(request.getId(), request.getReason());
-        try (TopicReading requests = new TopicReading(deployment, Topic.MIGRATION_REQUESTS)) {
+        try (TopicReading requests = deployment.reading(Topic.MIGRATION_REQUESTS)) {
             var reader = requests.decoding(MigrationRequest.class, note, err()::println);
             requests.since(first.minus(CLOCK_DIFFERENCE), Long.MAX_VALUE, reader);
         }

@@ -6,6 +6,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.PolicySet;
+import io.foreshard.operations.OperatorRequests;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.MigrationRecords;
@@ -86,11 +88,12 @@ abstract class RequestCommand extends DeploymentCommand {
      */
     final int request(EtcdClient client, List<MigrationRequest> requests, String description) {
         requireAllowed(client, requests);
-        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             boolean following = startFollowing(events, requests.get(0).getCustomerId());
             RequestedMoves moves = new RequestedMoves(wait ? this::printProgress : line -> {});
             requests.forEach(request -> moves.add(request, underWayToSameTarget(client, request)));
-            Requests.send(deployment, requests);
+            byte[] key = RecordKeys.ofCustomer(requests.get(0).getCustomerId());
+            Publication.send(deployment, Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, requests);
             printProgress("requested " + description
                     + (wait ? "; waiting for the outcome" : "; follow it with: foreshard migrations"));
             if (!following) {
@@ -166,7 +169,7 @@ abstract class RequestCommand extends DeploymentCommand {
             if (!follow(events, moves, ANSWER_TIMEOUT, moves::areAnswered)) {
                 err().println("no executor has answered within " + ANSWER_TIMEOUT.toSeconds()
                         + " s: the request waits for a limit, a pause or an executor, and expires after "
-                        + Requests.DEADLINE.toMinutes() + " minutes");
+                        + OperatorRequests.DEADLINE.toMinutes() + " minutes");
             }
         } catch (AuthorizationException e) {
             warnOfMissingRight(e);
@@ -193,11 +196,7 @@ abstract class RequestCommand extends DeploymentCommand {
     private static boolean follow(
             TopicReading events, RequestedMoves moves, Duration timeout, BooleanSupplier condition) {
         var reader = events.decoding(MigrationEvent.class, moves::accept, unreadable -> {});
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
-            events.poll(reader);
-        }
-        return condition.getAsBoolean();
+        return events.pollUntil(condition, timeout, reader);
     }
 
     private void printProgress(String line) {

@@ -3,6 +3,7 @@ package io.foreshard.cli;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.MigrationEvent;
@@ -10,6 +11,7 @@ import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,6 +24,9 @@ final class RetryCommand extends RequestCommand {
 
     @Parameters(paramLabel = "CUSTOMER:ITEM")
     private String item = "";
+
+    @Mixin
+    private AuthorOptions author = new AuthorOptions();
 
     @Override
     int run(EtcdClient client) {
@@ -45,7 +50,8 @@ final class RetryCommand extends RequestCommand {
         if (home.partition().equals(target)) {
             throw new CommandFailure(item + " is already at " + target + ", epoch " + home.epoch());
         }
-        MigrationRequest request = Requests.of(deployment, id, home, target);
+        MigrationRequest request =
+                OperatorRequests.by(deployment.configuration(), author.author()).of(id, home, target);
         String description = request.getId() + " to " + target + ", since " + latest.getMigrationId() + " was " + state
                 + " (" + latest.getCause() + ")";
         return request(client, List.of(request), description);

@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
@@ -69,9 +70,9 @@ public final class SignUpCommand extends RequestCommand {
         }
         // Like a sidecar's request, it has to pass a policy that excludes the customer from moves.
         MigrationRequest request = MigrationRequest.newBuilder(
-                        Requests.of(deployment, item, step.home(), step.target().get()))
+                        new OperatorRequests(configuration, "sign-up in " + region)
+                                .of(item, step.home(), step.target().get()))
                 .setTrigger(RequestTrigger.POLICY)
-                .setReason("sign-up in " + region)
                 .build();
         return request(client, List.of(request), request.getId());
     }

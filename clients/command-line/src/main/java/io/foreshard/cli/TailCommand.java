@@ -1,6 +1,7 @@
 package io.foreshard.cli;
 
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.schemas.codec.Topic;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -32,7 +33,7 @@ final class TailCommand extends DeploymentCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Only records written since then (UTC): today, yesterday, 2026-01-31 or 2026-01-31T08:00:00Z",
+            description = "Only records written since then (UTC): " + Since.FORMS,
             converter = Since.class)
     private Instant since = Instant.EPOCH;
 
@@ -48,7 +49,7 @@ final class TailCommand extends DeploymentCommand {
         Topic topic = Topic.ofTopicName(topicName)
                 .orElseThrow(() -> new CommandFailure("no topic '" + topicName + "'; expected one of "
                         + Arrays.stream(Topic.values()).map(Topic::topicName).toList()));
-        try (TopicReading reading = new TopicReading(deployment, topic)) {
+        try (TopicReading reading = deployment.reading(topic)) {
             RecordText text = new RecordText(topic, reading.schemas(), kafka);
             PrintWriter lines = new PrintWriter(out(), true);
             read(reading, record -> lines.println(text.of(record.value())));

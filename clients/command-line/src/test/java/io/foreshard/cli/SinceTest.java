@@ -1,6 +1,7 @@
 package io.foreshard.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
@@ -20,9 +21,16 @@ class SinceTest {
     }
 
     @Test
+    void a_duration_counts_back_from_now() {
+        Instant before = Instant.now();
+        Instant twelveHoursLater = since.convert("12h").plus(Duration.ofHours(12));
+        assertFalse(twelveHoursLater.isBefore(before) || twelveHoursLater.isAfter(Instant.now()));
+    }
+
+    @Test
     void anything_else_is_refused_with_what_is_expected() {
         assertEquals(
-                "'last week': expected today, yesterday, a date as 2026-01-31 or a time as 2026-01-31T08:00:00Z",
+                "'last week': expected a time ago such as 30m, 12h or 7d, today, yesterday, 2026-01-31 or 2026-01-31T08:00:00Z",
                 assertThrows(TypeConversionException.class, () -> since.convert("last week"))
                         .getMessage());
     }

@@ -55,7 +55,8 @@ class LayeringTest {
         "logs, schemas core configuration",
         "whatif, runtime schemas core configuration logs report",
         "flink, runtime schemas core configuration logs",
-        "cli, runtime schemas core configuration partitions logs whatif",
+        "operations, runtime schemas core configuration partitions",
+        "cli, runtime schemas core configuration partitions operations logs whatif",
         "executor, cli runtime schemas core configuration partitions",
         "sidecar, runtime schemas core configuration partitions",
     })

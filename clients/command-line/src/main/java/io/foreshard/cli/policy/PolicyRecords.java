@@ -1,32 +1,26 @@
 package io.foreshard.cli.policy;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.Publication;
-import io.foreshard.cli.TopicReading;
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.PolicySet;
-import io.foreshard.runtime.VisibleText;
+import io.foreshard.operations.KnownPolicies;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.Servers;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -54,9 +48,7 @@ public final class PolicyRecords {
 
         /** The same as processes apply it. */
         public PolicySet toPolicySet() {
-            PolicySet policies = new PolicySet();
-            byId.values().stream().map(PoliciesInForce::toPolicy).forEach(policies::put);
-            return policies;
+            return new KnownPolicies.Content(byId, unreadable).toPolicySet();
         }
 
         /**
@@ -83,44 +75,11 @@ public final class PolicyRecords {
 
     /** Reads the whole topic. */
     public Content read() {
-        SortedMap<String, PlacementPolicy> byId = new TreeMap<>();
-        SortedMap<String, String> unreadable = new TreeMap<>();
-        try (TopicReading policies = new TopicReading(deployment, Topic.PLACEMENT_POLICIES)) {
-            RecordCodec<PlacementPolicy> codec = RecordCodec.of(PlacementPolicy.class, policies.schemas());
-            policies.all(record -> take(record, codec, byId, unreadable));
-        } catch (KafkaException e) {
+        try (Servers servers = deployment.servers()) {
+            KnownPolicies.Content content = new KnownPolicies(servers).read();
+            return new Content(content.byId(), content.unreadable());
+        } catch (KafkaException | OperationException e) {
             throw new CommandFailure("topic '" + topic + "' cannot be read: " + e.getMessage(), e);
-        }
-        return new Content(byId, List.copyOf(unreadable.values()));
-    }
-
-    private static void take(
-            ConsumerRecord<byte[], byte[]> record,
-            RecordCodec<PlacementPolicy> codec,
-            SortedMap<String, PlacementPolicy> byId,
-            SortedMap<String, String> unreadable) {
-        String key = record.key() == null ? "" : new String(record.key(), UTF_8);
-        unreadable.remove(key);
-        if (record.value() == null) {
-            byId.remove(key);
-            return;
-        }
-        Consumer<String> refuse = why -> unreadable.put(
-                key, "record " + record.offset() + " with key '" + VisibleText.of(key) + "' has no effect: " + why);
-        codec.tryDecode(record.value())
-                .ifDecodedOrElse(policy -> take(policy, byId, refuse), rejected -> refuse.accept(rejected.detail()));
-    }
-
-    private static void take(PlacementPolicy policy, SortedMap<String, PlacementPolicy> byId, Consumer<String> refuse) {
-        if (policy.getDeleted()) {
-            byId.remove(policy.getId());
-            return;
-        }
-        try {
-            var unused = PoliciesInForce.toPolicy(policy);
-            byId.put(policy.getId(), policy);
-        } catch (IllegalArgumentException e) {
-            refuse.accept(String.valueOf(e.getMessage()));
         }
     }
 

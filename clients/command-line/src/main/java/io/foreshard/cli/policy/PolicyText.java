@@ -3,16 +3,13 @@ package io.foreshard.cli.policy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.DurationText;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
+import io.foreshard.operations.KnownPolicies;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Collectors;
 
 /** Policies as people and programs read them. */
@@ -26,34 +23,7 @@ final class PolicyText {
     static String line(PlacementPolicy policy) {
         String items = policy.getItemPattern().equals("*") ? "" : ", items " + policy.getItemPattern();
         return VisibleText.of(policy.getId() + ": customers " + policy.getCustomerPattern() + items + ": "
-                + String.join(", ", demands(policy)));
-    }
-
-    private static List<String> demands(PlacementPolicy policy) {
-        List<String> demands = new ArrayList<>();
-        List<String> regions = policy.getAllowedRegions();
-        if (regions != null && !policy.getInheritsResidency()) {
-            demands.add("only in " + String.join(", ", regions));
-        }
-        String pin = policy.getPinnedPartition();
-        if (pin != null && !policy.getInheritsResidency()) {
-            demands.add("pinned to " + pin);
-        }
-        if (policy.getExcluded()) {
-            demands.add("neither moved nor prefetched");
-        }
-        Double threshold = policy.getScoreThreshold();
-        if (threshold != null) {
-            demands.add("moved from score " + threshold);
-        }
-        Long cooldown = policy.getCooldownMillis();
-        if (cooldown != null) {
-            demands.add("cooldown " + DurationText.format(Duration.ofMillis(cooldown)));
-        }
-        if (policy.getInheritsResidency()) {
-            demands.add("regions and pin of wider policies");
-        }
-        return demands.isEmpty() ? List.of("no demand") : demands;
+                + KnownPolicies.describe(policy).demands());
     }
 
     static String exemption(PolicySet.Exemption exemption) {

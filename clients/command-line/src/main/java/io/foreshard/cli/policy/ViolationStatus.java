@@ -1,12 +1,12 @@
 package io.foreshard.cli.policy;
 
 import io.foreshard.cli.Deployment;
-import io.foreshard.cli.TopicReading;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.placement.Relocation;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.MigrationRecords;
@@ -44,7 +44,7 @@ final class ViolationStatus {
         new MigrationRecords(etcd)
                 .listAll()
                 .forEach(stored -> underWay.put(stored.record().item(), stored.record()));
-        try (TopicReading events = new TopicReading(deployment, Topic.MIGRATION_EVENTS)) {
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
             var reader = events.decoding(MigrationEvent.class, this::take, unreadable -> {});
             events.since(Instant.now().minus(RECENT), Long.MAX_VALUE, reader);
         }

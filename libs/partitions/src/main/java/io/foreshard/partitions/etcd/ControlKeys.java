@@ -1,16 +1,22 @@
 package io.foreshard.partitions.etcd;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,30 +42,45 @@ public final class ControlKeys {
     private static final String DRAIN = "drain/";
     static final String EVACUATE = "evacuate/";
     private static final String LIMIT = "limit/";
+    private static final Map<String, ControlEntry.Kind> KINDS = Map.of(
+            PAUSE_ALL, ControlEntry.Kind.PAUSE_ALL,
+            PAUSE_REGION, ControlEntry.Kind.PAUSE_REGION,
+            PAUSE_ITEM, ControlEntry.Kind.PAUSE_ITEM,
+            HOLD, ControlEntry.Kind.HOLD,
+            DRAIN, ControlEntry.Kind.DRAIN,
+            EVACUATE, ControlEntry.Kind.EVACUATION,
+            LIMIT, ControlEntry.Kind.LIMIT);
 
     private final EtcdClient client;
+    private final String author;
     private final String prefix;
 
     public ControlKeys(EtcdClient client) {
+        this(client, "");
+    }
+
+    /** @param author is stored, with the time, in everything that is set; earlier releases ignore both */
+    public ControlKeys(EtcdClient client, String author) {
         this.client = client;
+        this.author = author;
         this.prefix = client.keys().controls();
     }
 
     public void pauseAll(String reason) {
-        put(PAUSE_ALL, Json.of("reason", reason));
+        put(PAUSE_ALL, signed(Json.object().put("reason", reason)));
     }
 
     public void pause(Region region, String reason) {
-        put(PAUSE_REGION + region, Json.of("reason", reason));
+        put(PAUSE_REGION + region, signed(Json.object().put("reason", reason)));
     }
 
     public void pause(ItemId item, String reason) {
-        put(PAUSE_ITEM + item.key(), Json.of("reason", reason));
+        put(PAUSE_ITEM + item.key(), signed(Json.object().put("reason", reason)));
     }
 
     /** Lets an item be copied and followed, but not cut over. */
     public void hold(ItemId item, String reason) {
-        put(HOLD + item.key(), Json.of("reason", reason));
+        put(HOLD + item.key(), signed(Json.object().put("reason", reason)));
     }
 
     public void endHold(ItemId item) {
@@ -81,13 +102,13 @@ public final class ControlKeys {
         client.change(
                 "drain " + partition,
                 List.of(),
-                Ops.put(prefix + DRAIN + partition, Json.of("reason", reason)),
+                Ops.put(prefix + DRAIN + partition, signed(Json.object().put("reason", reason))),
                 Ops.delete(prefix + EVACUATE + partition));
     }
 
     /** Drains a partition, and has the executors move everything out of it. Those of earlier releases see a drain only. */
     public void evacuate(PartitionId partition, String reason) {
-        ByteSequence value = Json.of("reason", reason);
+        ByteSequence value = signed(Json.object().put("reason", reason));
         client.change(
                 "evacuate " + partition,
                 List.of(),
@@ -116,12 +137,12 @@ public final class ControlKeys {
     }
 
     /** @param name one of {@link #LIMITS} */
-    public void limit(String name, long value) {
+    public void limit(String name, long value, String reason) {
         if (!LIMITS.contains(name) || value < 0) {
             throw new IllegalArgumentException(
                     "limit " + name + " = " + value + ": expected one of " + LIMITS + " and no negative value");
         }
-        put(LIMIT + name, Json.of("value", value));
+        put(LIMIT + name, signed(Json.object().put("value", value).put("reason", reason)));
     }
 
     public void unlimit(String name) {
@@ -135,6 +156,50 @@ public final class ControlKeys {
             values.put(Keys.text(stored.getKey()).substring(prefix.length()), stored);
         }
         return controls(values, false);
+    }
+
+    /** Returns the pauses, holds, drains and limits, ordered by kind and subject. */
+    public List<ControlEntry> entries() {
+        List<ControlEntry> entries = new ArrayList<>();
+        for (KeyValue stored : client.list(prefix)) {
+            String name = Keys.text(stored.getKey()).substring(prefix.length());
+            KINDS.forEach((start, kind) -> {
+                if (name.startsWith(start)) {
+                    entries.add(entry(kind, name.substring(start.length()), stored));
+                }
+            });
+        }
+        // An evacuation has both keys, and counts only as long as its drain does.
+        Set<String> drained = subjects(entries, ControlEntry.Kind.DRAIN);
+        Set<String> evacuated = subjects(entries, ControlEntry.Kind.EVACUATION);
+        return entries.stream()
+                .filter(entry -> entry.kind() != ControlEntry.Kind.DRAIN || !evacuated.contains(entry.subject()))
+                .filter(entry -> entry.kind() != ControlEntry.Kind.EVACUATION || drained.contains(entry.subject()))
+                .sorted(Comparator.comparing(ControlEntry::kind).thenComparing(ControlEntry::subject))
+                .toList();
+    }
+
+    private static Set<String> subjects(List<ControlEntry> entries, ControlEntry.Kind kind) {
+        return entries.stream()
+                .filter(entry -> entry.kind() == kind)
+                .map(ControlEntry::subject)
+                .collect(Collectors.toSet());
+    }
+
+    private static ControlEntry entry(ControlEntry.Kind kind, String subject, KeyValue stored) {
+        try {
+            return Json.read(
+                    stored,
+                    node -> new ControlEntry(
+                            kind,
+                            subject,
+                            Json.optionalText(node, "reason").orElse(""),
+                            Json.optionalText(node, "by"),
+                            Json.optionalInstant(node, "since"),
+                            node.has("value") ? OptionalLong.of(Json.number(node, "value")) : OptionalLong.empty()));
+        } catch (ControlPlaneException e) {
+            return new ControlEntry(kind, subject, "unknown", Optional.empty(), Optional.empty(), OptionalLong.empty());
+        }
     }
 
     /** Follows what is set. The listener gets each new state and must not block. */
@@ -183,10 +248,18 @@ public final class ControlKeys {
     /** A pause holds even if its reason cannot be read. */
     private static String reason(KeyValue stored) {
         try {
-            return Json.text(stored, "reason");
+            String reason = Json.text(stored, "reason");
+            return reason.isEmpty() ? "by an operator" : reason;
         } catch (ControlPlaneException e) {
             return "unknown";
         }
+    }
+
+    private ByteSequence signed(ObjectNode value) {
+        if (!author.isEmpty()) {
+            value.put("by", author);
+        }
+        return Json.bytes(value.put("since", System.currentTimeMillis()));
     }
 
     private void put(String name, ByteSequence value) {

@@ -46,10 +46,19 @@ public final class KeyRuleRegister {
 
     /** The names of the running sidecars. Those of earlier releases do not join, and are recognized by the change logs that they publish. */
     public Set<String> sidecars() {
-        Set<String> names = new TreeSet<>();
+        return new TreeSet<>(runningSidecars());
+    }
+
+    /** Returns the same with one entry per process. Sidecars in different containers can have the same name. */
+    public List<String> runningSidecars() {
+        List<String> names = new ArrayList<>();
         client.list(client.keys().sidecars()).forEach(stored -> names.add(Json.text(stored, "id")));
-        client.list(client.keys().election("change-publisher-"))
-                .forEach(stored -> names.add(Json.text(stored, "leader")));
+        for (KeyValue stored : client.list(client.keys().election("change-publisher-"))) {
+            String leader = Json.text(stored, "leader");
+            if (!names.contains(leader)) {
+                names.add(leader);
+            }
+        }
         return names;
     }
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.etcd;
 
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import java.time.Duration;
 import java.util.List;
@@ -38,11 +39,21 @@ public final class Membership implements AutoCloseable {
         this.watched = new WatchedKeys<>(
                 client,
                 client.keys().members(),
-                stored -> Json.read(
-                        stored,
-                        node -> new Member(
-                                Json.text(node, "id"), Json.text(node, "address"), Json.number(node, "since"))),
+                Membership::decode,
                 snapshot -> listener.accept(snapshot.values().keySet()));
+    }
+
+    /** Returns the executors that are alive now, ordered by id. */
+    public static List<Member> list(EtcdClient client) {
+        return client.list(client.keys().members()).stream()
+                .map(Membership::decode)
+                .toList();
+    }
+
+    private static Member decode(KeyValue stored) {
+        return Json.read(
+                stored,
+                node -> new Member(Json.text(node, "id"), Json.text(node, "address"), Json.number(node, "since")));
     }
 
     /** Makes this process a member as long as it holds the lease. */

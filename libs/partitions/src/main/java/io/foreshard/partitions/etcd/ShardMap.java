@@ -67,6 +67,11 @@ public final class ShardMap {
         return client.find(keys.mapCustomer(customerId)).map(MapCodec::entry);
     }
 
+    /** Returns the item's own entry. */
+    public Optional<MapEntry> entryOf(ItemId item) {
+        return client.await(entry(item));
+    }
+
     /** The item's own entry. Does not block. */
     public CompletableFuture<Optional<MapEntry>> entry(ItemId item) {
         return client.get(keys.mapItem(item), GetOption.DEFAULT)

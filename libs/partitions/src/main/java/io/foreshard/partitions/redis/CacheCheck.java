@@ -20,9 +20,9 @@ public final class CacheCheck {
      *
      * @throws StoreException saying what is wrong
      */
-    public static String ask(CacheConfiguration cache, Region from) {
+    public static String ask(CacheConfiguration cache, Region from, PartitionOptions.Timeouts timeouts) {
         Endpoint endpoint = cache.endpointFrom(from);
-        try (RedisClient client = connect(cache, from)) {
+        try (RedisClient client = RedisConnections.client(options(cache, from).withTimeouts(timeouts))) {
             var unused = client.ping();
             if (RedisRequirements.isCluster(RedisRequirements.fields(RedisRequirements.info(client)))) {
                 throw new StoreException(
@@ -35,8 +35,12 @@ public final class CacheCheck {
     }
 
     static RedisClient connect(CacheConfiguration cache, Region from) {
+        return RedisConnections.client(options(cache, from));
+    }
+
+    private static PartitionOptions options(CacheConfiguration cache, Region from) {
         Endpoint endpoint = cache.endpointFrom(from);
-        return RedisConnections.client(PartitionOptions.of(
+        return PartitionOptions.of(
                         new PartitionId(cache.region().name()),
                         PartitionOptions.Kind.REDIS,
                         endpoint.host(),
@@ -44,7 +48,7 @@ public final class CacheCheck {
                         Integer.toString(cache.database()))
                 .withCredentials(cache.user(), cache.password())
                 .withTls(cache.tls())
-                .withMaximumConnections(1));
+                .withMaximumConnections(1);
     }
 
     static StoreException unusable(CacheConfiguration cache, Region from, JedisException cause) {

@@ -139,7 +139,7 @@ class SessionLeaseIT {
                     () -> seen.get().regions().isEmpty() && seen.get().isPaused(ITEM, eu, us));
             keys.resume(ITEM);
             keys.pauseAll("upgrade");
-            keys.limit(ControlKeys.MAX_FROZEN, 3);
+            keys.limit(ControlKeys.MAX_FROZEN, 3, "a test");
             Fixtures.await(
                     "limit",
                     SOON,
@@ -149,7 +149,7 @@ class SessionLeaseIT {
             keys.resumeAll();
             keys.unlimit(ControlKeys.MAX_FROZEN);
             Fixtures.await("all gone", SOON, () -> seen.get().limits().isEmpty());
-            assertThrows(IllegalArgumentException.class, () -> keys.limit("no-such-limit", 1));
+            assertThrows(IllegalArgumentException.class, () -> keys.limit("no-such-limit", 1, "a test"));
         }
     }
 

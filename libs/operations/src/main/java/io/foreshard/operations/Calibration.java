@@ -1,4 +1,4 @@
-package io.foreshard.cli;
+package io.foreshard.operations;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.ArrayList;

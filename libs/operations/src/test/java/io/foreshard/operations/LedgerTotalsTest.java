@@ -1,4 +1,4 @@
-package io.foreshard.cli;
+package io.foreshard.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,12 +45,12 @@ class LedgerTotalsTest {
         totals.add(moved);
         totals.add(stay("b", true, 10, 5).setCostMillis(800).build());
         totals.add(stay("c", false, 1000, 1000).setEnd(49).build());
-        assertEquals("1 | 1", row(totals, "items"));
-        assertEquals("40 | 10", row(totals, "accesses"));
-        assertEquals("5.0 % | 50.0 %", row(totals, "from another region"));
-        assertEquals("10.0 ms | 80.0 ms", row(totals, "latency cost"));
-        assertEquals("9.0 s | 0.0 s", row(totals, "saving, predicted"));
-        assertEquals("2.5 s | 0.0 s", row(totals, "saving, actual"));
+        assertEquals("1 | 1 | 0", row(totals, "items"));
+        assertEquals("40 | 10 | 0", row(totals, "accesses"));
+        assertEquals("5.0 % | 50.0 % | -", row(totals, "from another region"));
+        assertEquals("10.0 ms | 80.0 ms | -", row(totals, "latency cost"));
+        assertEquals("9.0 s | 0.0 s | 0.0 s", row(totals, "saving, predicted"));
+        assertEquals("2.5 s | 0.0 s | 0.0 s", row(totals, "saving, actual"));
         assertTrue(totals.json().contains("\"savedMillis\" : 2500.0"), totals::json);
     }
 
@@ -78,6 +78,39 @@ class LedgerTotalsTest {
     }
 
     @Test
+    void anOpenStayCountsWithItsLatestFiguresUntilItHasEnded() {
+        LedgerTotals totals = new LedgerTotals(0);
+        totals.add(open("a", "a/1", 0).setMoved(true).build());
+        assertEquals("1 | 0 | 0", row(totals, "moves"));
+        totals.add(open("a", "a/3", 8).setMoved(true).build());
+        totals.add(open("a", "a/2", 4).setMoved(true).build());
+        assertEquals("8 | 0 | 0", row(totals, "accesses"));
+
+        totals.add(stay("a", false, 11, 0).setMoved(true).build());
+        totals.add(open("a", "a/4", 2).setBegin(100).build());
+        assertEquals("13 | 0 | 0", row(totals, "accesses"));
+        assertEquals("1 | 0 | 0", row(totals, "moves"));
+        assertEquals("1 | 0 | 0", row(totals, "items"));
+    }
+
+    private static LedgerEntry.Builder open(String customer, String id, long accesses) {
+        return stay(customer, false, accesses, 0).setId(id).setKind(LedgerKind.OPEN_STAY);
+    }
+
+    @Test
+    void movesOfOperatorsAndPoliciesCountForNeitherGroup() {
+        LedgerTotals totals = new LedgerTotals(0);
+        totals.add(stay("a", false, 3, 0).setMoved(true).setImposed(true).build());
+        totals.add(stay("b", true, 4, 0).setMoved(true).setImposed(true).build());
+        LedgerEntry.Builder ofEarlierRelease =
+                stay("c", true, 5, 0).setMoved(true).setPreviousRegion("us");
+        totals.add(ofEarlierRelease.build());
+        totals.add(stay("d", true, 7, 0).build());
+        assertEquals("0 | 0 | 3", row(totals, "moves"));
+        assertEquals("0 | 7 | 12", row(totals, "accesses"));
+    }
+
+    @Test
     void adviceIsToldApart() {
         LedgerTotals totals = new LedgerTotals(0);
         totals.add(stay("a", false, 0, 0)
@@ -87,6 +120,6 @@ class LedgerTotalsTest {
         assertTrue(
                 totals.table().endsWith("Advised, not carried out: 1 moves with a predicted saving of 1.5 s\n"),
                 totals::table);
-        assertEquals("0 | 0", row(totals, "items"));
+        assertEquals("0 | 0 | 0", row(totals, "items"));
     }
 }

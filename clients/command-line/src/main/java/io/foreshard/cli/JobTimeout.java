@@ -1,0 +1,23 @@
+package io.foreshard.cli;
+
+import io.foreshard.operations.Operations;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** The option of the commands that wait for an answer of the jobs. */
+final class JobTimeout {
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for the jobs' answers; default: ${DEFAULT-VALUE}")
+    private long seconds = Operations.DEFAULT_JOB_TIMEOUT.toSeconds();
+
+    Operations open(DeploymentCommand command) {
+        if (seconds < 1 || seconds > Duration.ofMinutes(10).toSeconds()) {
+            throw command.wrongUse("--timeout " + seconds + ": expected 1 to 600");
+        }
+        return Operations.open(
+                command.deployment.configuration(), command.deployment.region(), Duration.ofSeconds(seconds));
+    }
+}

@@ -1,0 +1,50 @@
+package io.foreshard.operations;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The answer to a question that is asked on another thread, so that servers that are down take their timeouts together and not one after the other.
+ * Thread-safe.
+ */
+final class Answer<T> {
+
+    private final CompletableFuture<T> result;
+
+    private Answer(CompletableFuture<T> result) {
+        this.result = result;
+    }
+
+    /** @param question must end within a bounded time, and must not wait for another answer */
+    static <T> Answer<T> ask(Executor threads, Supplier<T> question) {
+        try {
+            return new Answer<>(CompletableFuture.supplyAsync(question, threads));
+        } catch (RejectedExecutionException e) {
+            throw OperationException.unavailable("too many questions are being answered now; try again", e);
+        }
+    }
+
+    /** Waits for the answer. If there is none, it passes on why and returns empty. */
+    Optional<T> await(Consumer<String> onFailure) {
+        try {
+            return Optional.of(get());
+        } catch (RuntimeException e) {
+            onFailure.accept(OperationException.describe(e));
+            return Optional.empty();
+        }
+    }
+
+    /** Waits for the answer, and throws what the question has thrown. */
+    T get() {
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.foreshard.operations;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.partitions.etcd.ControlEntry;
+import io.foreshard.partitions.etcd.ControlKeys;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** The pauses, holds, drains and limits that are in force, in words. Immutable. */
+record Controls(List<Control> all) {
+
+    static Controls read(Servers servers, Instant now) {
+        return new Controls(new ControlKeys(servers.etcd())
+                .entries().stream().map(entry -> describe(entry, now)).toList());
+    }
+
+    static Control describe(ControlEntry entry, Instant now) {
+        String what = switch (entry.kind()) {
+            case PAUSE_ALL -> "All moves are paused";
+            case PAUSE_REGION -> "Moves from and to " + entry.subject() + " are paused";
+            case PAUSE_ITEM -> "Moves of " + entry.subject() + " are paused";
+            case HOLD -> entry.subject() + " is held";
+            case DRAIN -> "Partition " + entry.subject() + " is drained";
+            case EVACUATION -> "Partition " + entry.subject() + " is being evacuated";
+            case LIMIT ->
+                "The limit " + entry.subject() + " is set to " + entry.value().orElse(0);
+        };
+        String text = what
+                + entry.by().map(name -> " by " + name).orElse("")
+                + entry.since().map(time -> " since " + Words.time(time, now)).orElse("")
+                + (entry.reason().isEmpty() ? "" : ": " + entry.reason());
+        return new Control(
+                Control.Kind.valueOf(entry.kind().name()),
+                entry.subject(),
+                entry.by().orElse(null),
+                entry.since().orElse(null),
+                entry.reason(),
+                Words.sentence(text));
+    }
+
+    boolean has(Control.Kind kind, String subject) {
+        return all.stream()
+                .anyMatch(control -> control.kind() == kind && control.subject().equals(subject));
+    }
+
+    /** Returns those that concern an item which is in, or goes to, one of these partitions and regions. */
+    List<Control> concerning(ItemId item, Collection<String> partitions, Collection<String> regions) {
+        return all.stream()
+                .filter(control -> switch (control.kind()) {
+                    case PAUSE_ALL -> true;
+                    case PAUSE_REGION -> regions.contains(control.subject());
+                    case PAUSE_ITEM, HOLD -> control.subject().equals(item.key());
+                    case DRAIN, EVACUATION -> partitions.contains(control.subject());
+                    case LIMIT -> false;
+                })
+                .toList();
+    }
+
+    /** Returns the first hold or pause that keeps the item from moving between these regions. */
+    Optional<Control> stopping(ItemId item, Collection<String> regions) {
+        return concerning(item, List.of(), regions).stream().findFirst();
+    }
+}

@@ -1,0 +1,227 @@
+package io.foreshard.operations;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.etcd.ControlKeys;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.partitions.etcd.CustomerMoveRecords;
+import io.foreshard.partitions.etcd.MigrationRecordWatch;
+import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.schemas.codec.SchemaUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers operators' questions about one deployment, and takes their actions. It connects to each server when it first needs it, and keeps the connection.
+ * Answers that many viewers ask for are shared for a few seconds, and topics are read from where the last call has stopped. Calls block for a bounded time.
+ * Thread-safe.
+ *
+ * <p>Every method throws {@link IllegalArgumentException} for wrong input, and {@link OperationException} if it cannot do its work.
+ */
+public final class Operations implements AutoCloseable {
+
+    /** How long the jobs may take to answer. They usually need a second or two. */
+    public static final Duration DEFAULT_JOB_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
+    private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SHARED_BRIEFLY = Duration.ofSeconds(1);
+    private static final Duration SHARED_LONGER = Duration.ofSeconds(5);
+    private static final int THREADS = 32;
+    private static final int MAX_QUEUED = 1_000;
+
+    private final Servers servers;
+    private final ExecutorService threads = DaemonThreads.boundedPool("operations", THREADS, MAX_QUEUED);
+    private final JobQueries queries;
+    private final KnownPolicies policies;
+    private final RecentFlows flows;
+    private final Cached<Benefit> benefit;
+    private final Cached<Status> status;
+    private final Cached<Overview> overview;
+    private @Nullable MigrationRecordWatch records;
+
+    private Operations(Servers servers, Duration jobTimeout) {
+        this.servers = servers;
+        this.queries = new JobQueries(servers, jobTimeout);
+        this.policies = new KnownPolicies(servers);
+        this.flows = new RecentFlows(servers);
+        RecentLedger ledger = new RecentLedger(servers);
+        this.benefit = new Cached<>(SHARED_LONGER, () -> ledger.read(Instant.now()));
+        Cached<List<Status.Part>> jobs = new Cached<>(SHARED_LONGER, new JobHealth(servers, queries)::check);
+        this.status =
+                new Cached<>(SHARED_BRIEFLY, new StatusSurvey(servers, threads, jobs, this::moves, benefit)::take);
+        this.overview = new Cached<>(SHARED_BRIEFLY, this::readOverview);
+    }
+
+    /** @param from the region from which the servers are reached */
+    public static Operations open(ForeshardConfiguration configuration, Region from) {
+        return open(configuration, from, DEFAULT_JOB_TIMEOUT);
+    }
+
+    /** @param jobTimeout how long {@link #status} and {@link #explain} wait for the jobs */
+    public static Operations open(ForeshardConfiguration configuration, Region from, Duration jobTimeout) {
+        return new Operations(new Servers(configuration, from), jobTimeout);
+    }
+
+    /** Asks every part. A part that does not answer is reported as failed, and causes no exception. */
+    public Status status() {
+        return status.get();
+    }
+
+    /** @param item absent for all items of the customer */
+    public Explanation explain(String customer, @Nullable String item) {
+        return guarded(() -> new CustomerSurvey(servers, threads, customer, item).explain(queries, policies));
+    }
+
+    public History history(History.Filter filter) {
+        return guarded(() -> new HistorySearch(servers).find(filter, Instant.now()));
+    }
+
+    public LiveMoves moves() {
+        return guarded(() -> {
+            Instant now = Instant.now();
+            MovesUnderWay underWay = MovesUnderWay.read(servers, Controls.read(servers, now), now);
+            return underWay.summarize(
+                    records().current().stream().map(StoredRecord::record).toList(),
+                    new CustomerMoveRecords(servers.etcd()).list());
+        });
+    }
+
+    private synchronized MigrationRecordWatch records() {
+        if (records == null) {
+            records = servers.keep(new MigrationRecordWatch(servers.etcd()));
+        }
+        return records;
+    }
+
+    public Overview overview() {
+        return guarded(overview);
+    }
+
+    private Overview readOverview() {
+        Instant now = Instant.now();
+        Answer<RecentFlows.Flows> ofFlows = Answer.ask(threads, () -> flows.read(now));
+        Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
+        List<Overview.RegionSummary> regions = new RegionSurvey(servers, threads).take(now);
+        // While Kafka is down, the regions are still worth showing. The status says what has failed.
+        RecentFlows.Flows recent = ofFlows.await(why -> {}).orElse(new RecentFlows.Flows(now, List.of()));
+        return new Overview(
+                now,
+                regions,
+                recent.since(),
+                recent.flows(),
+                ofLedger.await(why -> {}).orElse(null));
+    }
+
+    /** Returns the policies in force, ordered by name. */
+    public List<Policy> policies() {
+        return guarded(() -> policies.read().byId().values().stream()
+                .map(KnownPolicies::describe)
+                .toList());
+    }
+
+    /** Lets migrations copy the item, but not switch its home. */
+    public ActionResult hold(ItemId item, Author author) {
+        return control(
+                author, keys -> keys.hold(item, author.reason()), item + " is held: migrations copy it and wait");
+    }
+
+    /** Ends the hold of an item. */
+    public ActionResult release(ItemId item, Author author) {
+        return control(author, keys -> keys.endHold(item), item + " is not held");
+    }
+
+    /** Aborts the item's migration unless it is committed, and waits for its end. */
+    public ActionResult cancel(ItemId item, Author author) {
+        return cancel(item, author, CANCEL_TIMEOUT);
+    }
+
+    /** @param timeout after this time the cancellation is withdrawn */
+    public ActionResult cancel(ItemId item, Author author, Duration timeout) {
+        return act(author, () -> new MoveActions(servers).cancel(item, timeout));
+    }
+
+    /** Asks the executors to move the item back to its former home. */
+    public ActionResult reverse(ItemId item, Author author) {
+        return act(author, () -> new MoveActions(servers).reverse(item, author));
+    }
+
+    /** @param region absent for all regions */
+    public ActionResult pause(@Nullable Region region, Author author) {
+        if (region == null) {
+            return control(author, keys -> keys.pauseAll(author.reason()), "migrations are paused: everything");
+        }
+        requireKnown(region);
+        return control(author, keys -> keys.pause(region, author.reason()), "migrations are paused: " + region);
+    }
+
+    /** @param region absent to end the pause of all regions; pauses of single regions and items then remain */
+    public ActionResult resume(@Nullable Region region, Author author) {
+        if (region == null) {
+            return control(author, ControlKeys::resumeAll, "this pause has ended: everything");
+        }
+        requireKnown(region);
+        return control(author, keys -> keys.resume(region), "this pause has ended: " + region);
+    }
+
+    public ActionResult pauseItem(ItemId item, Author author) {
+        return control(author, keys -> keys.pause(item, author.reason()), "migrations are paused: " + item);
+    }
+
+    public ActionResult resumeItem(ItemId item, Author author) {
+        return control(author, keys -> keys.resume(item), "this pause has ended: " + item);
+    }
+
+    private void requireKnown(Region region) {
+        List<Region> regions = servers.configuration().regions();
+        if (!regions.contains(region)) {
+            throw new IllegalArgumentException(
+                    "region " + region + " is not in the configuration, which has " + regions);
+        }
+    }
+
+    private ActionResult control(Author author, Consumer<ControlKeys> change, String result) {
+        return act(author, () -> {
+            change.accept(new ControlKeys(servers.etcd(), author.name()));
+            return result;
+        });
+    }
+
+    private ActionResult act(Author author, Supplier<String> action) {
+        String result = guarded(action);
+        LOG.info(
+                "action of {} ({}): {}",
+                VisibleText.of(author.name()),
+                VisibleText.of(author.reason()),
+                VisibleText.of(result));
+        status.invalidate();
+        overview.invalidate();
+        return new ActionResult(result);
+    }
+
+    private static <T> T guarded(Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (ControlPlaneException | StoreException | KafkaException | SchemaUnavailableException e) {
+            throw OperationException.unavailable(OperationException.describe(e), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        servers.close();
+    }
+}

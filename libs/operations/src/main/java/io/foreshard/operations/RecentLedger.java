@@ -1,0 +1,57 @@
+package io.foreshard.operations;
+
+import io.foreshard.core.TimeScale;
+import io.foreshard.schemas.LedgerEntry;
+import io.foreshard.schemas.LedgerKind;
+import io.foreshard.schemas.codec.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+
+/** Sums the ledger of the last week, or of its latest entries if the week has too many. Each call reads only the new entries. Thread-safe. */
+final class RecentLedger {
+
+    private static final Duration PERIOD = Duration.ofDays(7);
+
+    /** These take about 20 MB. */
+    private static final int MAX_ENTRIES = 50_000;
+
+    private final Servers servers;
+    private final TopicTail tail = new TopicTail(2L * MAX_ENTRIES);
+    private final Deque<LedgerEntry> entries = new ArrayDeque<>();
+    private boolean truncated;
+
+    RecentLedger(Servers servers) {
+        this.servers = servers;
+    }
+
+    synchronized Benefit read(Instant now) {
+        boolean complete = servers.read(
+                Topic.PLACEMENT_LEDGER,
+                ledger -> tail.readNew(
+                        ledger, now.minus(PERIOD), ledger.decoding(LedgerEntry.class, this::add, unreadable -> {})));
+        truncated |= !complete;
+        TimeScale scale = servers.configuration().timeScale();
+        Instant since = scale.toEventTime(now).minus(PERIOD);
+        if (truncated && !entries.isEmpty()) {
+            since = Collections.max(
+                    List.of(since, Instant.ofEpochMilli(entries.getFirst().getEnd())));
+        }
+        LedgerTotals totals = new LedgerTotals(since.toEpochMilli());
+        entries.forEach(totals::add);
+        return totals.benefit(scale.toClockTime(since));
+    }
+
+    private void add(LedgerEntry entry) {
+        if (entry.getKind() != LedgerKind.REASON) {
+            entries.addLast(entry);
+        }
+        if (entries.size() > MAX_ENTRIES) {
+            entries.removeFirst();
+            truncated = true;
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.foreshard.operations;
+
+import io.foreshard.configuration.CacheConfiguration;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.etcd.ConfiguredEtcd;
+import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.EtcdOptions;
+import io.foreshard.partitions.redis.CacheCheck;
+import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.MissingRight;
+import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.schemas.topics.ReliableProducer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** The connections to the servers of one deployment. Each is made when it is first needed, and kept until {@link #close}. Thread-safe. */
+public final class Servers implements AutoCloseable {
+
+    /** On a busy machine, the first connection of a command takes longer than a service may wait. A slow server must not be taken for a failed one. */
+    private static final PartitionOptions.Timeouts PATIENT =
+            new PartitionOptions.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(15), Duration.ofSeconds(20));
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final int MAX_READERS_PER_TOPIC = 8;
+
+    private final ForeshardConfiguration configuration;
+    private final Region from;
+    private final Topology topology;
+    private final Resources resources = new Resources();
+    private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
+    private final Map<Topic, ReliableProducer> producers = new ConcurrentHashMap<>();
+    private final Map<Topic, Readers> readers = new ConcurrentHashMap<>();
+    private @Nullable EtcdClient etcd;
+    private @Nullable Admin admin;
+
+    /** A consumer serves one thread at a time, so callers borrow one. */
+    private record Readers(Semaphore permits, Queue<TopicReading> idle) {}
+
+    /** @param from the region from which the servers are reached */
+    public Servers(ForeshardConfiguration configuration, Region from) {
+        this.configuration = configuration;
+        this.from = from;
+        this.topology = configuration.toTopology();
+    }
+
+    public ForeshardConfiguration configuration() {
+        return configuration;
+    }
+
+    Region from() {
+        return from;
+    }
+
+    Topology topology() {
+        return topology;
+    }
+
+    /** Returns the name of a partition's region, which is empty if the partition has been removed from the configuration. */
+    String regionOf(String partition) {
+        return configuration.partitions().values().stream()
+                .filter(known -> known.id().name().equals(partition))
+                .map(known -> known.region().name())
+                .findFirst()
+                .orElse("");
+    }
+
+    public synchronized EtcdClient etcd() {
+        if (etcd == null) {
+            EtcdOptions options = ConfiguredEtcd.options(configuration.etcd(), from);
+            Duration timeout = Collections.max(List.of(options.callTimeout(), TIMEOUT));
+            etcd = resources.add(EtcdClient.open(options.withCallTimeout(timeout)));
+        }
+        return etcd;
+    }
+
+    public synchronized Admin admin() {
+        if (admin == null) {
+            Map<String, Object> properties = new HashMap<>(configuration.kafka().clientProperties(from));
+            properties.put("request.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
+            properties.put("default.api.timeout.ms", String.valueOf(TIMEOUT.toMillis()));
+            Admin created = Admin.create(properties);
+            resources.add(() -> created.close(Duration.ZERO));
+            admin = created;
+        }
+        return admin;
+    }
+
+    /** @throws OperationException if the configuration has no such partition */
+    public AsyncPartitionStore store(PartitionId id) {
+        return stores.computeIfAbsent(id, unused -> resources.add(openStore(configuration, partition(id), from)));
+    }
+
+    PartitionConfiguration partition(PartitionId id) {
+        return configuration
+                .partition(id)
+                .orElseThrow(
+                        () -> OperationException.refused("partition " + id + " is not in the configuration, which has "
+                                + configuration.partitions().keySet()));
+    }
+
+    /** Opens a store for an operator; the caller closes it. */
+    public static AsyncPartitionStore openStore(
+            ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
+        return PartitionStores.open(ConfiguredPartitions.options(configuration, partition, from)
+                .withMaximumConnections(2)
+                .withTimeouts(PATIENT));
+    }
+
+    /** Asks the cache of a region whether it works, and returns what was found. */
+    public String askCache(CacheConfiguration cache) {
+        return CacheCheck.ask(cache, from, PATIENT);
+    }
+
+    /** Lends a reader of the topic for the time of the work. */
+    <T> T read(Topic topic, Function<TopicReading, T> work) {
+        Readers pool = readers.computeIfAbsent(
+                topic, unused -> new Readers(new Semaphore(MAX_READERS_PER_TOPIC), new ConcurrentLinkedQueue<>()));
+        if (!pool.permits().tryAcquire()) {
+            throw OperationException.unavailable(
+                    MAX_READERS_PER_TOPIC + " others are reading " + topic.topicName() + " now; try again", null);
+        }
+        try {
+            TopicReading reading = Objects.requireNonNullElseGet(
+                    pool.idle().poll(), () -> resources.add(new TopicReading(configuration.kafka(), from, topic)));
+            try {
+                return work.apply(reading);
+            } finally {
+                pool.idle().add(reading);
+            }
+        } finally {
+            pool.permits().release();
+        }
+    }
+
+    /**
+     * Returns when Kafka has acknowledged the records.
+     *
+     * @throws OperationException if it does not do so in time
+     */
+    public <T extends SpecificRecord> void publish(Topic topic, byte[] key, Class<T> type, List<T> values) {
+        RecordCodec<T> codec = RecordCodec.of(type);
+        String name = configuration.kafka().name(topic);
+        ReliableProducer producer = producers.computeIfAbsent(topic, unused -> openProducer(name));
+        try {
+            if (!producer.awaitOpen(TIMEOUT)) {
+                throw OperationException.unavailable(producer.obstacle(), null);
+            }
+            List<Future<?>> sent = new ArrayList<>();
+            for (T value : values) {
+                sent.add(producer.send(new ProducerRecord<>(name, key, codec.encode(value))));
+            }
+            for (Future<?> record : sent) {
+                record.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw OperationException.unavailable("interrupted; it may have been sent", e);
+        } catch (ExecutionException | TimeoutException e) {
+            throw OperationException.unavailable(
+                    "Kafka did not acknowledge it: " + MissingRight.explain(e, "Write"), e);
+        }
+    }
+
+    private ReliableProducer openProducer(String topic) {
+        KafkaConfiguration kafka = configuration.kafka();
+        Map<String, Object> properties = ProducerSettings.reliable(new HashMap<>(kafka.clientProperties(from)));
+        properties.put("max.block.ms", "10000");
+        return resources.add(new ReliableProducer(properties, kafka.name(Topic.SCHEMAS), List.of(topic)));
+    }
+
+    /** Closes the resource before the connections that were made so far. */
+    <T extends AutoCloseable> T keep(T resource) {
+        return resources.add(resource);
+    }
+
+    @Override
+    public void close() {
+        resources.close();
+    }
+}

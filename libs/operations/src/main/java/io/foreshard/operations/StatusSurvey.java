@@ -1,0 +1,185 @@
+package io.foreshard.operations;
+
+import io.foreshard.configuration.CacheConfiguration;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.core.Region;
+import io.foreshard.operations.Status.Kind;
+import io.foreshard.operations.Status.Part;
+import io.foreshard.partitions.etcd.KeyRuleRegister;
+import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.codec.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Asks all parts of a deployment at the same time, and judges their answers. Thread-safe. */
+record StatusSurvey(
+        Servers servers,
+        Executor threads,
+        Supplier<List<Part>> jobs,
+        Supplier<LiveMoves> moves,
+        Supplier<Benefit> benefit) {
+
+    private static final int MAX_STUCK_MOVES = 20;
+
+    /** A dead letter causes a warning for this long. */
+    private static final Duration DEAD_LETTER_PERIOD = Duration.ofHours(1);
+
+    Status take() {
+        Answer<List<Part>> ofJobs = Answer.ask(threads, jobs);
+        Answer<LiveMoves> ofMoves = Answer.ask(threads, moves);
+        Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
+        Answer<Controls> controls = Answer.ask(threads, () -> Controls.read(servers, Instant.now()));
+        Answer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
+
+        List<Part> parts = new ArrayList<>();
+        askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
+        ofJobs.await(why -> JobQueries.JOBS.forEach(job -> parts.add(unknown(Kind.JOB, JobQueries.nameOf(job), why))))
+                .ifPresent(parts::addAll);
+        parts.add(deadLetters.get());
+        Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
+        live.map(StatusSurvey::judge).ifPresent(parts::add);
+
+        // The rows of etcd and Kafka say why controls or the ledger cannot be read.
+        Health health = Collections.max(parts.stream().map(Part::health).toList());
+        return new Status(
+                Instant.now(),
+                health,
+                summary(health, parts),
+                parts,
+                live.map(LiveMoves::moves).orElse(List.of()).stream()
+                        .filter(LiveMove::stuck)
+                        .limit(MAX_STUCK_MOVES)
+                        .toList(),
+                controls.await(why -> {}).map(Controls::all).orElse(List.of()),
+                ofLedger.await(why -> {}).orElse(null));
+    }
+
+    private List<Answer<Part>> askServersAndProcesses() {
+        ServerChecks checks = new ServerChecks(servers);
+        ForeshardConfiguration configuration = servers.configuration();
+        List<Answer<Part>> answers = new ArrayList<>();
+        answers.add(askServer(Kind.KAFKA, "kafka", checks::kafka));
+        answers.add(askServer(Kind.ETCD, "etcd", checks::etcd));
+        for (PartitionConfiguration partition : configuration.partitions().values()) {
+            answers.add(askServer(Kind.PARTITION, "partition " + partition.id(), () -> checks.partition(partition)));
+        }
+        for (CacheConfiguration cache : configuration.caches().values()) {
+            answers.add(askServer(Kind.CACHE, "cache of " + cache.region(), () -> servers.askCache(cache)));
+        }
+        answers.add(ask(Kind.EXECUTORS, "executors", this::executors));
+        if (!configuration.sidecars().isEmpty()) {
+            answers.add(ask(Kind.SIDECARS, "sidecars", this::sidecars));
+        }
+        return answers;
+    }
+
+    private Answer<Part> askServer(Kind kind, String name, Supplier<String> check) {
+        return Answer.ask(threads, () -> {
+            try {
+                return new Part(kind, name, Health.OK, check.get());
+            } catch (RuntimeException e) {
+                return new Part(kind, name, Health.FAILED, OperationException.describe(e));
+            }
+        });
+    }
+
+    private Answer<Part> ask(Kind kind, String name, Supplier<Part> check) {
+        return Answer.ask(threads, () -> {
+            try {
+                return check.get();
+            } catch (RuntimeException e) {
+                return unknown(kind, name, OperationException.describe(e));
+            }
+        });
+    }
+
+    /** A part that cannot be asked may well be working. The server that is in the way has a row of its own. */
+    private static Part unknown(Kind kind, String name, String why) {
+        return new Part(kind, name, Health.WARNING, "not known: " + why);
+    }
+
+    private Part executors() {
+        List<String> names = Membership.list(servers.etcd()).stream()
+                .map(Membership.Member::id)
+                .toList();
+        return names.isEmpty()
+                ? new Part(Kind.EXECUTORS, "executors", Health.FAILED, "none is running, so nothing moves")
+                : new Part(
+                        Kind.EXECUTORS, "executors", Health.OK, names.size() + " running: " + String.join(", ", names));
+    }
+
+    private Part sidecars() {
+        Map<String, Integer> running = sidecarsByRegion(servers);
+        List<String> regions = servers.configuration().sidecars().keySet().stream()
+                .map(Region::name)
+                .toList();
+        String text = regions.stream()
+                .map(region -> (running.containsKey(region) ? running.get(region) : "none") + " in " + region)
+                .collect(Collectors.joining(", "));
+        return new Part(
+                Kind.SIDECARS, "sidecars", running.keySet().containsAll(regions) ? Health.OK : Health.FAILED, text);
+    }
+
+    /** The name of a sidecar is its region, a hyphen and its process id. */
+    static Map<String, Integer> sidecarsByRegion(Servers servers) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String name : new KeyRuleRegister(servers.etcd()).runningSidecars()) {
+            counts.merge(name.substring(0, Math.max(0, name.lastIndexOf('-'))), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    /** Counts them by their offsets, and reads only the latest one. */
+    private Part deadLetters() {
+        return servers.read(Topic.DEAD_LETTERS, reading -> {
+            List<TopicPartition> partitions = reading.partitions();
+            Offsets.Range recent = reading.offsetsAt(partitions, Instant.now().minus(DEAD_LETTER_PERIOD))
+                    .until(reading.ends(partitions));
+            List<DeadLetter> latest = new ArrayList<>();
+            reading.read(recent.latest(2), reading.decoding(DeadLetter.class, latest::add, unreadable -> {}));
+            if (latest.isEmpty()) {
+                return new Part(Kind.DEAD_LETTERS, "dead letters", Health.OK, "none in the last hour");
+            }
+            DeadLetter letter = latest.get(latest.size() - 1);
+            return new Part(
+                    Kind.DEAD_LETTERS,
+                    "dead letters",
+                    Health.WARNING,
+                    Words.number(recent.size()) + " in the last hour, the latest from " + letter.getTopic() + ": "
+                            + letter.getDetail() + "; see: foreshard tail dead-letters --since 1h");
+        });
+    }
+
+    private static Part judge(LiveMoves moves) {
+        return new Part(
+                Kind.MOVES,
+                "moves",
+                moves.stuck() == 0 ? Health.OK : Health.WARNING,
+                Words.number(moves.underWay()) + " under way, " + Words.number(moves.stuck()) + " stuck, "
+                        + Words.number(moves.coolingDown()) + " in their cooldown");
+    }
+
+    private static String summary(Health health, List<Part> parts) {
+        String worst = parts.stream()
+                .filter(part -> part.health() == health)
+                .map(Part::name)
+                .collect(Collectors.joining(", "));
+        return switch (health) {
+            case OK -> "All parts work.";
+            case WARNING -> "Something needs attention: " + worst + ".";
+            case FAILED -> "Something has failed: " + worst + ".";
+        };
+    }
+}
