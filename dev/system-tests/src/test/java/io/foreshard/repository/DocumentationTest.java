@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class DocumentationTest {
 
     private static final String OPTION_SECTIONS =
-            "regions|roundTrips|timeZones|controlPlane|partitions|caches|kafka|etcd|sidecars?|executor|accessLogs|analyzer|planner|shardMap|controlGroup";
+            "regions|roundTrips|timeZones|controlPlane|partitions|caches|kafka|etcd|sidecars?|executor|console|accessLogs|analyzer|planner|shardMap|controlGroup";
 
     private static final Map<Path, String> PAGES = pages();
     private static final Map<String, String> SOURCES = sources();

@@ -41,6 +41,7 @@ final class CrossChecks {
         checkUsers();
         checkPorts();
         checkServerTls();
+        ConsoleChecks.check(values, violations);
         checkAccessLogs();
         checkAnalyzer();
         checkPrefix();

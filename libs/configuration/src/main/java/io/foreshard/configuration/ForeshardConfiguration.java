@@ -48,6 +48,7 @@ public record ForeshardConfiguration(
         Map<Region, SidecarConfiguration> sidecars,
         SidecarSettings sidecar,
         ExecutorConfiguration executor,
+        ConsoleConfiguration console,
         AccessLogConfiguration accessLogs,
         AnalyzerConfiguration analyzer,
         PlannerConfiguration planner,
