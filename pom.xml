@@ -31,6 +31,7 @@
     <module>libs/core</module>
     <module>libs/runtime</module>
     <module>libs/configuration</module>
+    <module>libs/console</module>
     <module>libs/logs</module>
     <module>libs/partitions</module>
     <module>libs/operations</module>
@@ -114,6 +115,7 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-simulation</artifactId><version>${project.version}</version></dependency>

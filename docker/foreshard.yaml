@@ -32,3 +32,9 @@ sidecars:
 executor:
   bindAddress: 0.0.0.0
   port: 8090
+
+# A container's port can only be published if it is not on loopback, and there the console needs a token. This one is for trying out.
+console:
+  bindAddress: 0.0.0.0
+  users:
+    demo: {token: foreshard-demo-token, role: operator}

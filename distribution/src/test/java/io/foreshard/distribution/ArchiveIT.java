@@ -84,6 +84,7 @@ class ArchiveIT {
             stack.flink = FlinkMode.NONE;
             stack.executors = 0;
             stack.sidecars = false;
+            stack.settings.put("console.port", "0");
             stack.settings.put("executor.port", Integer.toString(ports.get(0).port()));
             stack.settings.put(
                     "sidecars.us-east.port", Integer.toString(ports.get(1).port()));

@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.console.ConsoleServer;
 import io.foreshard.core.Region;
 import io.foreshard.executor.http.MigrationsJson;
 import io.foreshard.runtime.Resources;
@@ -18,6 +19,10 @@ final class ExecutorProcess implements Service {
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final Resources resources = new Resources();
+
+    /** Closed after the rest, so that the console does not delay handing the migrations over. */
+    private final Resources console = new Resources();
+
     private final Parts parts;
     private final StatusServer api;
     private final StartUp startUp;
@@ -32,6 +37,9 @@ final class ExecutorProcess implements Service {
         ExecutorProcess process = new ExecutorProcess(configuration, id, region);
         Thread unused =
                 process.resources.thread("startup", () -> process.startUp.run("http:/" + process.api.address()));
+        if (configuration.console().enabled()) {
+            process.console.add(ConsoleServer.start(configuration, id, region));
+        }
         return process;
     }
 
@@ -79,5 +87,6 @@ final class ExecutorProcess implements Service {
     @Override
     public void close() {
         resources.close();
+        console.close();
     }
 }

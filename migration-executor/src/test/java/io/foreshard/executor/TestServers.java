@@ -66,6 +66,7 @@ public final class TestServers implements AutoCloseable {
                 .set("controlGroup.share", 0)
                 .set("shardMap.followItems", false)
                 .set("executor.port", 0)
+                .set("console.port", 0)
                 .set("executor.cooldown", Duration.ofMillis(300))
                 .set("executor.leaseTimeToLive", Duration.ofSeconds(2));
         postgres(document, "eu-1", "eu-west", eu);

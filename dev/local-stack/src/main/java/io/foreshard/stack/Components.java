@@ -164,10 +164,16 @@ record Components(StackPlan plan, Supplier<Release> installed) {
 
     private Component executor(int number, int port) {
         String name = "executor-" + number;
-        Map<String, String> environment = Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port));
+        // The console's port is not in the file, because earlier releases refuse options that they do not know.
+        String console = plan.options.settings.getOrDefault("console.port", Integer.toString(plan.consolePort));
+        Map<String, String> environment =
+                Map.of("FORESHARD_EXECUTOR_PORT", Integer.toString(port), "FORESHARD_CONSOLE_PORT", console);
+        Map<String, Integer> ports = "false".equals(plan.options.settings.get("console.enabled"))
+                ? Map.of("http", port)
+                : Map.of("http", port, "console", Integer.parseInt(console));
         JvmProgram program = service(EXECUTOR, environment, "--id", name, "--region", controlPlane());
         return new JvmServer(name, plan.runFolder, program, HealthChecks.http(port, "/health"), port)
-                .asComponent("executor", controlPlane(), Map.of("http", port));
+                .asComponent("executor", controlPlane(), ports);
     }
 
     private Component sidecar(RegionPlan region) {

@@ -146,7 +146,8 @@ public final class LocalStack implements AutoCloseable {
     /** Restarts an executor or a sidecar and returns when {@code /ready} answers. */
     public void restartUntilReady(String name) throws InterruptedException {
         restart(name);
-        int port = component(name).describe().ports().values().iterator().next();
+        ComponentRecord service = component(name).describe();
+        int port = service.ports().getOrDefault("metrics", service.port());
         HealthChecks.http(port, "/ready").poll(READY_TIMEOUT).ifPresent(failure -> {
             throw new StackException(name + " was not ready within " + READY_TIMEOUT.toSeconds() + " s");
         });

@@ -37,6 +37,9 @@ final class StackPlan implements AutoCloseable {
     final int jobManagerMetricsPort = port();
     final int taskManagerMetricsPort = port();
 
+    /** All executors get this port for the console, so that its address outlives the executor that serves it. */
+    final int consolePort = port();
+
     /** Of Flink's web page and REST interface. */
     final int flinkPort = port();
 

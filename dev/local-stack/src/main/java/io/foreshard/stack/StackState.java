@@ -2,6 +2,7 @@ package io.foreshard.stack;
 
 import io.foreshard.stack.proxy.LinkSpec;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What is known about a stack, as its run folder keeps it. Immutable.
@@ -40,6 +41,15 @@ public record StackState(
     StackState with(Phase phase, String message, List<ComponentRecord> components) {
         return new StackState(
                 phase, supervisor, control, startedAt, runFolder, configuration, regions, message, components, links);
+    }
+
+    /** Returns the address of the console, which one of the executors serves; empty if there is none. */
+    public Optional<String> console() {
+        return components.stream()
+                .filter(component -> component.ports().containsKey("console"))
+                .map(component ->
+                        "http://" + component.host() + ":" + component.ports().get("console") + "/")
+                .findFirst();
     }
 
     /** Whether the stack is up, with all or with some of its components. */

@@ -23,6 +23,7 @@ final class StatusText {
             table.append(ROW.formatted(component.name(), component.region(), process.pid(), life, component.uri()));
         }
         table.append(String.format(Locale.ROOT, "%nConfiguration: %s", state.configuration()));
+        state.console().ifPresent(address -> table.append("%nConsole: %s".formatted(address)));
         if (!state.message().isEmpty()) {
             table.append(String.format(Locale.ROOT, "%n%s", state.message()));
         }
@@ -43,6 +44,7 @@ final class StatusText {
         Map<String, String> variables = new TreeMap<>();
         variables.put("CONFIG", state.configuration());
         variables.put("RUN_FOLDER", state.runFolder());
+        state.console().ifPresent(address -> variables.put("CONSOLE", address));
         state.components().forEach(component -> variables.put(name(component), value(component)));
         return variables.entrySet().stream()
                 .map(variable -> variable.getKey() + "=" + quoted(variable.getValue()))

@@ -57,7 +57,8 @@ class LayeringTest {
         "flink, runtime schemas core configuration logs",
         "operations, runtime schemas core configuration partitions",
         "cli, runtime schemas core configuration partitions operations logs whatif",
-        "executor, cli runtime schemas core configuration partitions",
+        "console, runtime core configuration operations",
+        "executor, cli runtime schemas core configuration partitions console",
         "sidecar, runtime schemas core configuration partitions",
     })
     void aModuleUsesOnlyTheModulesBelowIt(String module, String below) {

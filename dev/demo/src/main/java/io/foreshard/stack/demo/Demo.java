@@ -58,6 +58,7 @@ public final class Demo implements Callable<Integer> {
                 "Time: one second stands for %.1f hours; %d accesses in %d s%n",
                 plan.factor() / 3600, plan.workload().accesses().size(), options.duration.toSeconds());
         try (LocalStack stack = LocalStack.start(plan.stack(), new TerminalProgress(out))) {
+            stack.state().console().ifPresent(address -> out.println("Watch the moves in the console: " + address));
             DemoResult result = new DemoRun(plan, options, stack).run(compared);
             report(result, stack.runFolder());
             stayIfAsked(stack);

@@ -1,0 +1,113 @@
+// Where a customer lives and why, as "foreshard explain" prints it, with a chart of one item.
+
+import {actionButton, itemButtons} from './actions.js';
+import {followHistory, get} from './api.js';
+import {demandChart} from './chart.js';
+import {h} from './dom.js';
+import {clock, prose, rounded, sentence, visible} from './format.js';
+import {stateBadge} from './moves.js';
+import {badge, card, customerAddress, empty, id, loaded, pastMoves, place, sentences, table} from './parts.js';
+
+const SUGGESTIONS = 12;
+
+export function customerPage(parameters, render) {
+  const customer = parameters.get('id');
+  if (!customer) {
+    return searchPage();
+  }
+  const onlyItem = parameters.get('item');
+  const chart = demandChart();
+  let selectedName = onlyItem;
+  const selected = explanation => {
+    const item = explanation.items.find(one => one.item === selectedName) ?? explanation.items[0];
+    selectedName = item?.item; // the order changes with the demand, and the chart must not jump to another item
+    return item;
+  };
+  const select = name => {
+    selectedName = name;
+    render();
+  };
+  return {
+    title: visible(customer),
+    sources: {explanation: {load: () => get('explain', {customer, item: onlyItem}), every: 3000}},
+    view: (session, {explanation}) => [
+      h('div', {class: 'page-head'},
+        h('h1', {}, id(onlyItem ? `${customer}:${onlyItem}` : customer)),
+        explanation.value?.controlGroup && badge('Control group', 'accent'),
+        onlyItem && h('a', {href: customerAddress(customer)}, 'All items of this customer')),
+      loaded(explanation, value => explanationView(session, value, selected(value), select)),
+    ],
+    draw: (session, {explanation: {value}}) => chart.draw(document.querySelector('.chart'), session, value, value && selected(value)),
+  };
+}
+
+function searchPage() {
+  const suggestions = history => [...new Set(history.moves.map(move => move.customer).reverse())].slice(0, SUGGESTIONS);
+  return {
+    title: 'Customer',
+    sources: {history: {load: followHistory('1h', 50), every: 10_000}},
+    view: (session, {history}) => [
+      h('div', {class: 'page-head'}, h('h1', {}, 'Customer')),
+      h('p', {class: 'lead'}, 'To see where a customer lives and why, enter ', h('code', {}, 'CUSTOMER'), ' or ', h('code', {}, 'CUSTOMER:ITEM'), ' in the search field above.'),
+      card('Recently moved', null, loaded(history, value => value.moves.length === 0
+        ? empty('Nothing has moved in the last hour.')
+        : h('div', {class: 'tabs'}, suggestions(value).map(name => h('a', {class: 'tab', href: customerAddress(name), 'data-key': name}, id(name)))))),
+    ],
+  };
+}
+
+function explanationView(session, explanation, item, select) {
+  const {customer, items, moves} = explanation;
+  return [
+    explanation.warnings.map(text => h('p', {class: 'callout warning'}, sentence(text))),
+    h('div', {class: 'lead', 'data-key': 'lead'}, sentences(explanation.sentences)),
+    item && h('div', {class: 'columns', 'data-key': 'item'},
+      card('Demand, forecast and home', id(item.item), demandView(session, item)),
+      card('Why it is here', buttons(session, explanation, item), whyView(session, item))),
+    items.length > 1 && card('Items', explanation.moreItems && `the ${items.length} busiest`, itemTable(session, items, item, select),
+      explanation.moreItems && h('p', {class: 'soft small note'}, 'Search for ', id(`${customer}:ITEM`), ' to see another one.')),
+    (explanation.exists || moves.length > 0) && card('Moves', null, moves.length === 0 ? empty('No move of this customer is known.') : pastMoves(session, moves)),
+  ];
+}
+
+function buttons(session, {customer}, item) {
+  const target = {customer, item: item.item};
+  const held = item.controls.some(control => control.kind === 'HOLD');
+  return [itemButtons(session, target, held, item.move), !item.move && item.since && actionButton(session, 'reverse', target)];
+}
+
+function demandView(session, item) {
+  if (!item.demand.some(({observed, forecast}) => observed.length + forecast.length > 0)) {
+    return empty('There is no chart, because no access of this item is known.');
+  }
+  const sum = windows => rounded(windows.reduce((total, window) => total + window.accesses, 0));
+  return [
+    h('div', {class: 'chart', 'data-opaque': true, role: 'img', 'aria-label': 'Accesses by region over time; the table below has their sums'}),
+    table([
+      ['From', demand => [place(session, demand.region), ' ', demand.region === item.region && badge('Home')], 'name'],
+      ['Observed', demand => sum(demand.observed), 'number'],
+      ['Forecast', demand => sum(demand.forecast), 'number'],
+    ], item.demand, demand => demand.region),
+  ];
+}
+
+function whyView(session, item) {
+  return [
+    h('p', {class: 'home'}, place(session, item.partition), ' ', item.move && stateBadge(item.move), item.since && h('span', {class: 'soft small'}, ` since ${clock(item.since)}`)),
+    item.score !== null && h('div', {class: 'score'},
+      h('div', {class: 'small'}, h('span', {}, 'Mobility score ', h('strong', {}, rounded(item.score))), h('span', {class: 'soft'}, `threshold ${rounded(item.threshold)}`)),
+      h('div', {class: 'track'},
+        h('div', {class: `fill ${item.score >= item.threshold ? 'accent' : ''}`, style: `width: ${100 * item.score}%`}),
+        h('div', {class: 'threshold', style: `left: ${100 * item.threshold}%`}))),
+    sentences(item.sentences),
+  ];
+}
+
+function itemTable(session, items, selected, select) {
+  return table([
+    ['Item', item => h('button', {type: 'button', class: 'tab', 'aria-pressed': String(item === selected), onclick: () => select(item.item)}, id(item.item)), 'name'],
+    ['Home', item => place(session, item.partition)],
+    ['Score', item => item.score === null ? null : rounded(item.score), 'number'],
+    ['Now', item => prose(item.stay?.text ?? item.move?.text ?? ''), 'text soft'],
+  ], items, item => item.item);
+}

@@ -1,0 +1,112 @@
+// The first page: whether everything works, what moves, and what that achieves.
+
+import {actionButton} from './actions.js';
+import {followHistory, get} from './api.js';
+import {h} from './dom.js';
+import {flowPicture} from './flows.js';
+import {bytes, capitalized, clock, count, duration, plural, prose, sentence, words} from './format.js';
+import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, sentences, tile, time} from './parts.js';
+
+const FEED_ROWS = 7;
+const ACTIVE_MILLIS = 20_000;
+const SEVERITY = {FAILED: 0, WARNING: 1, OK: 2};
+
+export function overviewPage() {
+  return {
+    title: 'Overview',
+    sources: {
+      status: {load: () => get('status'), every: 5000},
+      overview: {load: () => get('overview'), every: 3000},
+      history: {load: followHistory('1h', 50), every: 2000},
+    },
+    view: (session, {status, overview, history}) => [
+      h('div', {class: 'page-head'}, h('h1', {}, 'Overview'), status.value && !status.error && !session.offline && summary(status.value)),
+      status.value?.controls.length > 0 && card('Pauses, holds and drains', null, controls(session, status.value.controls)),
+      h('div', {class: 'tiles', 'data-key': 'tiles'}, tiles(overview.value)),
+      h('div', {class: 'columns', 'data-key': 'moves'},
+        card('Moves between regions', overview.value && `since ${clock(overview.value.flowsSince)}`,
+          h('div', {class: 'flows'}, loaded(overview, value => picture(session, value, history.value)))),
+        card('Latest moves', h('a', {href: '#/moves'}, 'All moves'), loaded(history, value => feed(session, value.moves)))),
+      h('div', {class: 'columns', 'data-key': 'results'},
+        card('Benefit', 'waiting per access, lower is better', loaded(overview, value => benefit(value.benefit))),
+        card('Regions', pauseAll(session, status.value), loaded(overview, value => regions(session, value.regions)))),
+      card('Health', null, loaded(status, value => health(value.parts))),
+    ],
+  };
+}
+
+const summary = status => h('p', {class: `summary ${status.health.toLowerCase()}`}, h('span', {class: 'dot'}), sentence(status.summary));
+
+const perAccess = (group, sum) => group?.accesses > 0 ? group[sum] / group.accesses : null;
+
+function tiles(overview) {
+  const {treated, control} = overview?.benefit ?? {};
+  const total = field => overview.flows.reduce((sum, flow) => sum + flow[field], 0);
+  const waiting = group => perAccess(group, 'costMillis') === null ? '–' : duration(perAccess(group, 'costMillis'));
+  const local = group => group?.accesses > 0 ? `${count(100 * (1 - perAccess(group, 'remoteAccesses')))} %` : '–';
+  const beside = text => control?.accesses > 0 ? `control group: ${text}` : 'no control group yet';
+  return [
+    tile('Moves', overview ? count(total('moves')) : '–', overview ? `${bytes(total('bytes'))} copied` : null),
+    tile('Accesses near their data', local(treated), overview && beside(local(control))),
+    tile('Waiting per access', waiting(treated), overview && beside(waiting(control))),
+    tile('Waiting saved', treated?.accesses > 0 ? duration(treated.savedMillis) : '–', treated?.accesses > 0 && `${duration(treated.predictedMillis)} predicted`),
+  ];
+}
+
+function picture(session, overview, history) {
+  const recent = (history?.moves ?? []).filter(move => move.outcome === 'MOVED' && Date.parse(history.until) - Date.parse(move.time) < ACTIVE_MILLIS);
+  const active = flow => recent.some(move => move.sourceRegion === flow.from && move.targetRegion === flow.to);
+  return flowPicture(session, overview, active, document.querySelector('.flows')?.clientWidth || 600);
+}
+
+function feed(session, moves) {
+  if (moves.length === 0) {
+    return empty('Nothing has moved in the last hour.');
+  }
+  return h('ul', {class: 'rows feed'}, moves.slice(-FEED_ROWS).reverse().map(move => h('li', {'data-key': move.id + move.outcome},
+    h('div', {class: 'grow'}, h('div', {class: 'one-line'}, itemLink(move)), h('div', {class: 'small'}, route(session, move.sourceRegion, move.targetRegion))),
+    move.outcome !== 'MOVED' && outcome(move),
+    h('span', {class: 'soft small'}, time(move.time)))));
+}
+
+function benefit(ledger) {
+  if (!ledger) {
+    return empty('The ledger cannot be read.');
+  }
+  const bars = [
+    ['Control group', 'never moved', perAccess(ledger.control, 'costMillis'), ''],
+    ['With Foreshard', plural(ledger.treated.items, 'item'), perAccess(ledger.treated, 'costMillis'), 'accent'],
+    ['Perfect foresight', 'the same items', perAccess(ledger.treated, 'leastMillis'), 'outline'],
+  ].filter(([, , millis]) => millis !== null);
+  const longest = Math.max(1e-9, ...bars.map(([, , millis]) => millis));
+  return [
+    bars.map(([label, note, millis, kind]) => h('div', {class: 'bar'},
+      h('div', {}, label, h('div', {class: 'soft small'}, note)),
+      h('div', {class: 'track'}, h('div', {class: `fill ${kind}`, style: `width: ${100 * millis / longest}%`})),
+      h('strong', {}, duration(millis)))),
+    h('div', {class: 'soft'}, sentences(ledger.sentences)),
+  ];
+}
+
+function pauseAll(session, status) {
+  const paused = status?.controls.some(control => control.kind === 'PAUSE_ALL');
+  return status && (paused ? badge('All paused', 'warning') : actionButton(session, 'pause', {}, 'Pause all'));
+}
+
+function regions(session, all) {
+  const size = one => `${plural(one.items, 'item')}, ${bytes(one.bytes)}${one.capacityBytes > 0 ? ` of ${bytes(one.capacityBytes)}` : ''} `;
+  const partition = one => h('div', {class: 'soft small'},
+    `${one.name}: `, one.reachable ? size(one) : badge('Unreachable', 'failed'), one.draining && badge('Draining', 'warning'));
+  return h('ul', {class: 'rows'}, all.map(region => h('li', {'data-key': region.name},
+    h('div', {class: 'grow'},
+      h('div', {}, place(session, region.name), h('span', {class: 'soft small'}, ` · ${plural(region.sidecars, 'sidecar')}`)),
+      region.partitions.map(partition)),
+    region.paused ? badge('Paused', 'warning') : actionButton(session, 'pause', {region: region.name}))));
+}
+
+function health(parts) {
+  const worstFirst = [...parts].sort((a, b) => SEVERITY[a.health] - SEVERITY[b.health]);
+  return h('ul', {class: 'health'}, worstFirst.map(part => h('li', {'data-key': part.name},
+    h('div', {class: 'grow'}, h('div', {}, part.name === 'etcd' ? part.name : capitalized(part.name)), h('div', {class: 'soft small'}, prose(part.text))),
+    badge(part.health === 'OK' ? 'OK' : words(part.health), part.health.toLowerCase()))));
+}
