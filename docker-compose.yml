@@ -50,6 +50,8 @@ x-flink: &flink
       execution.checkpointing.storage: filesystem
       execution.checkpointing.dir: file:///opt/flink/state/checkpoints
       execution.checkpointing.savepoint-dir: file:///opt/flink/state/savepoints
+      metrics.reporter.prometheus.factory.class: org.apache.flink.metrics.prometheus.PrometheusReporterFactory
+      metrics.reporter.prometheus.port: 9249
   restart: unless-stopped
 
 # The shard map, the fences in the stores, the topics and the state of the jobs refer to each other: keep or delete them together.
@@ -116,11 +118,11 @@ services:
   executor-1:
     <<: *executor
     command: ["foreshard-executor", "--config", "/etc/foreshard/foreshard.yaml", "--id", "executor-1", "--region", "us-east"]
-    ports: ["127.0.0.1:8091:8090"]
+    ports: ["127.0.0.1:8091:8090", "127.0.0.1:8471:8470"]
   executor-2:
     <<: *executor
     command: ["foreshard-executor", "--config", "/etc/foreshard/foreshard.yaml", "--id", "executor-2", "--region", "us-east"]
-    ports: ["127.0.0.1:8092:8090"]
+    ports: ["127.0.0.1:8092:8090", "127.0.0.1:8472:8470"]
 
   sidecar-us-east:
     <<: *sidecar
@@ -155,3 +157,29 @@ services:
       jobmanager: {condition: service_healthy}
       taskmanager: {condition: service_healthy}
       init: {condition: service_completed_successfully}
+
+  prometheus:
+    image: prom/prometheus:v3.5.0
+    volumes:
+      - ./docker/prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./distribution/src/main/monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro
+    ports: ["127.0.0.1:9090:9090"]
+    healthcheck: {test: ["CMD", "wget", "-q", "--spider", "http://127.0.0.1:9090/-/ready"], interval: 3s, timeout: 5s, retries: 40}
+    restart: unless-stopped
+  # Everybody may look at the dashboard, and nobody can log in to change it.
+  grafana:
+    image: grafana/grafana:12.1.0
+    environment:
+      GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+      GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/foreshard.json
+    volumes:
+      - ./docker/grafana-datasource.yml:/etc/grafana/provisioning/datasources/prometheus.yml:ro
+      - ./docker/grafana-dashboards.yml:/etc/grafana/provisioning/dashboards/foreshard.yml:ro
+      - ./distribution/src/main/monitoring/dashboard.json:/etc/grafana/dashboards/foreshard.json:ro
+    ports: ["127.0.0.1:3000:3000"]
+    healthcheck: {test: ["CMD", "wget", "-q", "--spider", "http://127.0.0.1:3000/api/health"], interval: 3s, timeout: 5s, retries: 40}
+    depends_on: {prometheus: {condition: service_healthy}}
+    restart: unless-stopped

@@ -32,7 +32,8 @@ missing_to_run() {
     { has_program setpriv && has_program taskset; } || echo util-linux
 }
 
-# What the tests need beyond a stack: scripts are linted, a client suite is in JavaScript, partitions may be behind a pooler, and a web server writes access logs.
+# What the tests need beyond a stack: scripts are linted, a client suite is in JavaScript, partitions may be behind a pooler, a web server writes access logs,
+# Prometheus checks the alerts, and a browser shows the console.
 missing_to_test() {
     has_program shellcheck || echo shellcheck
     has_program pgbouncer || echo pgbouncer
@@ -42,6 +43,24 @@ missing_to_test() {
     has_program node || echo nodejs
     has_program npm || echo npm
     missing_frameworks
+    has_program promtool || promtool_package
+    has_browser || ! is_debian || echo chromium
+}
+
+# Newer releases of Debian and Ubuntu have a package for promtool alone.
+promtool_package() {
+    [ -n "$(apt-cache pkgnames prometheus 2>/dev/null)" ] || as_root apt-get -qq update >&2
+    if is_available promtool; then echo promtool; else echo prometheus; fi
+}
+
+# The tests of the console look for the same programs.
+has_browser() {
+    [ -x "${CHROME_BIN:-}" ] || has_program chromium || has_program google-chrome
+}
+
+# Ubuntu's package of Chromium only installs a snap, which does not run in a container.
+is_debian() {
+    ! grep -qi ubuntu /etc/os-release 2>/dev/null
 }
 
 # The libraries that FrameworksIT runs against the sidecar.

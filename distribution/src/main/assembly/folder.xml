@@ -18,6 +18,9 @@
     <fileSet><directory>src/main/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>src/main/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/conf</directory><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>src/main/monitoring</directory><outputDirectory>monitoring</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <!-- The alerts link to the runbook -->
+    <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/licenses</directory><outputDirectory>licenses</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>${project.build.directory}/third-party</directory><outputDirectory/><fileMode>0644</fileMode></fileSet>
     <fileSet>

@@ -107,6 +107,8 @@ class DockerComposeTest {
         for (ComposeFile.Service service : running("foreshard-executor")) {
             assertEquals("0.0.0.0", configuration.executor().bindAddress());
             assertPublishes(service, configuration.executor().port());
+            assertEquals("0.0.0.0", configuration.console().bindAddress());
+            assertPublishes(service, configuration.console().port());
             assertTrue(
                     service.healthCheck()
                             .contains(Integer.toString(configuration.executor().port())),

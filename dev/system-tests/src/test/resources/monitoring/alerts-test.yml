@@ -1,0 +1,92 @@
+# Unit tests of the alerts, for "promtool test rules". Each has a series that must fire and one that must not.
+rule_files: [../../../../../../distribution/src/main/monitoring/alerts.yml]
+evaluation_interval: 15s
+
+tests:
+  - name: a partition is reported after a minute, and a short failure is not
+    interval: 15s
+    input_series:
+      - {series: 'foreshard_home_up{instance="eu", partition="us-1"}', values: '1 0x20'}
+      - {series: 'foreshard_home_up{instance="eu", partition="eu-1"}', values: '1 1 1 1 1 1 0 0 0 1x10'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ForeshardPartitionUnreachable, exp_alerts: []}
+      - eval_time: 2m
+        alertname: ForeshardPartitionUnreachable
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: eu, partition: us-1}
+            exp_annotations:
+              summary: The sidecar eu cannot reach the partition us-1.
+              runbook_url: docs/runbook.md#a-server-is-unavailable
+
+  - name: frozen items are reported only if their executor commits none
+    interval: 15s
+    input_series:
+      - {series: 'foreshard_executor_frozen{job="e", instance="busy"}', values: '3x20'}
+      - {series: 'foreshard_executor_pause_seconds_count{job="e", instance="busy"}', values: '0+250x20'}
+      - {series: 'foreshard_executor_frozen{job="e", instance="stuck"}', values: '1x20'}
+      - {series: 'foreshard_executor_pause_seconds_count{job="e", instance="stuck"}', values: '7x20'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ForeshardWritesFrozen
+        exp_alerts:
+          - exp_labels: {severity: critical, job: e, instance: stuck}
+            exp_annotations:
+              summary: The executor stuck has frozen items and commits none, so their writers are waiting.
+              runbook_url: docs/runbook.md#a-migration-does-not-advance
+
+  - name: a clock that is behind counts too
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_clock_skew_seconds{instance="eu", partition="us-1"}', values: '-0.5x10'}
+      - {series: 'foreshard_clock_skew_seconds{instance="eu", partition="eu-1"}', values: '0.1x10'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ForeshardClockSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: eu, partition: us-1}
+            exp_annotations:
+              summary: The clocks of eu and the partition us-1 differ by 500ms.
+              runbook_url: docs/runbook.md#caches-are-not-used
+
+  - name: aborts of normal operation are left out
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_executor_transitions_total{to="ABORTED", cause="DEADLINE"}', values: '0+50x20'}
+      - {series: 'foreshard_executor_transitions_total{to="ABORTED", cause="STORE_FAILED"}', values: '0+2x20'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ForeshardMigrationsAborted
+        exp_alerts:
+          - exp_labels: {severity: warning, cause: STORE_FAILED}
+            exp_annotations:
+              summary: 30 migrations were aborted within 15 minutes, with the cause STORE_FAILED.
+              runbook_url: docs/runbook.md#a-migration-was-aborted
+
+  - name: the first refusal of a command is reported, although its counter appears only then
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_sidecar_refusals_total{instance="eu", command="keys"}', values: '_x19 1x20'}
+      - {series: 'foreshard_sidecar_refusals_total{instance="eu", command="sort"}', values: '4x40'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: ForeshardCommandRefused
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: eu, command: keys}
+            exp_annotations:
+              summary: The sidecar eu refuses the command keys, and the client may hide the error.
+              runbook_url: docs/runbook.md#clients-get-errors
+
+  - name: only the loss of the last executor is critical
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_executor_migrations{instance="one"}', values: '0 0 stale'}
+      - {series: 'foreshard_executor_migrations{instance="two"}', values: '0x5 stale'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: ForeshardNoExecutor, exp_alerts: []}
+      - eval_time: 8m
+        alertname: ForeshardNoExecutor
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: No executor runs, so nothing moves and frozen items stay frozen.
+              runbook_url: docs/runbook.md#a-process-is-down

@@ -1,0 +1,185 @@
+# Alerts for Foreshard. docs/metrics.md says how to install them.
+# The names of the scrape jobs of executors and sidecars must begin with "foreshard-". Runbook links start at the root of the archive.
+groups:
+  - name: foreshard-processes
+    rules:
+      - alert: ForeshardProcessDown
+        expr: up{job=~"foreshard-.*"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} of {{ $labels.job }} does not answer.'
+          runbook_url: docs/runbook.md#a-process-is-down
+
+      - alert: ForeshardNoExecutor
+        expr: absent(foreshard_executor_migrations)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'No executor runs, so nothing moves and frozen items stay frozen.'
+          runbook_url: docs/runbook.md#a-process-is-down
+
+  - name: foreshard-sidecars
+    rules:
+      - alert: ForeshardPartitionUnreachable
+        expr: foreshard_home_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} cannot reach the partition {{ $labels.partition }}.'
+          runbook_url: docs/runbook.md#a-server-is-unavailable
+
+      - alert: ForeshardRegionalCacheDown
+        expr: foreshard_regional_cache_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} cannot reach its region''s cache, so more reads go to the homes.'
+          runbook_url: docs/runbook.md#a-server-is-unavailable
+
+      # The threshold is the default of sidecar.stalenessBound. Change both together.
+      - alert: ForeshardChangesLag
+        expr: foreshard_changes_lag_seconds > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} is behind the changes of {{ $labels.partition }}, so it does not use cached copies.'
+          runbook_url: docs/runbook.md#caches-are-not-used
+
+      - alert: ForeshardClockSkew
+        expr: abs(foreshard_clock_skew_seconds) > 0.2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The clocks of {{ $labels.instance }} and the partition {{ $labels.partition }} differ by {{ $value | humanizeDuration }}.'
+          runbook_url: docs/runbook.md#caches-are-not-used
+
+      - alert: ForeshardClientErrors
+        expr: rate(foreshard_sidecar_errors_total[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} answers {{ $value | humanize }} commands per second with an error.'
+          runbook_url: docs/runbook.md#clients-get-errors
+
+      # The counter of a command appears with its first refusal, which increase() alone would miss.
+      - alert: ForeshardCommandRefused
+        expr: |
+          increase(foreshard_sidecar_refusals_total[15m]) > 0
+          or (foreshard_sidecar_refusals_total unless foreshard_sidecar_refusals_total offset 15m)
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} refuses the command {{ $labels.command }}, and the client may hide the error.'
+          runbook_url: docs/runbook.md#clients-get-errors
+
+      # No metric counts the keys that expire, so the day before stands in for that.
+      - alert: ForeshardExpiredValuesStay
+        expr: |
+          sum by (partition) (increase(foreshard_sidecar_expired_erased_total[6h])) == 0
+          and sum by (partition) (increase(foreshard_sidecar_expired_erased_total[1d] offset 6h)) > 0
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: 'No expired value was erased from {{ $labels.partition }} for six hours, although some were on the day before.'
+          runbook_url: docs/runbook.md#expired-values-stay
+
+      - alert: ForeshardAccessesDropped
+        expr: rate(foreshard_sidecar_access_log_dropped_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sidecar {{ $labels.instance }} drops {{ $value | humanize }} accesses per second, which the analyzer does not see.'
+          runbook_url: docs/runbook.md#scores-and-moves-are-late
+
+  - name: foreshard-executors
+    rules:
+      # A busy executor has some item frozen at every scrape, so the rule also requires that none is committed.
+      - alert: ForeshardWritesFrozen
+        expr: |
+          foreshard_executor_frozen > 0
+          and on (job, instance) increase(foreshard_executor_pause_seconds_count[1m]) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The executor {{ $labels.instance }} has frozen items and commits none, so their writers are waiting.'
+          runbook_url: docs/runbook.md#a-migration-does-not-advance
+
+      - alert: ForeshardMigrationStuck
+        expr: foreshard_executor_longest_in_state_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A migration of {{ $labels.instance }} has been in its state for {{ $value | humanizeDuration }}. It is stuck, or an operator holds it.'
+          runbook_url: docs/runbook.md#a-migration-does-not-advance
+
+      - alert: ForeshardCleanUpBlocked
+        expr: foreshard_executor_blocked_cleanups > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} migrations of {{ $labels.instance }} cannot delete a copy or thaw their item.'
+          runbook_url: docs/runbook.md#a-copy-that-cannot-be-deleted
+
+      - alert: ForeshardLongPauses
+        expr: histogram_quantile(0.9, sum by (le) (rate(foreshard_executor_pause_seconds_bucket[15m]))) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'One move in ten pauses writes for more than half a second.'
+          runbook_url: docs/runbook.md#moves-pause-writes-for-long
+
+      - alert: ForeshardEventsWaitForKafka
+        expr: foreshard_executor_outbox_depth > 0 and deriv(foreshard_executor_outbox_depth[5m]) >= 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Kafka does not accept the events of {{ $labels.instance }}, so no migration ends.'
+          runbook_url: docs/runbook.md#a-server-is-unavailable
+
+      # The causes that are left out occur in normal operation, for example when the forecast demand does not come.
+      - alert: ForeshardMigrationsAborted
+        expr: sum by (cause) (increase(foreshard_executor_transitions_total{to="ABORTED", cause!~"DEADLINE|NOTHING_TO_MOVE|MAP_CHANGED"}[15m])) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | printf "%.0f" }} migrations were aborted within 15 minutes, with the cause {{ $labels.cause }}.'
+          runbook_url: docs/runbook.md#a-migration-was-aborted
+
+      - alert: ForeshardPolicyViolated
+        expr: max by (policy) (foreshard_executor_policy_violations) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} items or copies are where the policy {{ $labels.policy }} forbids them.'
+          runbook_url: docs/runbook.md#data-stays-where-a-policy-forbids-it
+
+      - alert: ForeshardUnreadableMigrations
+        expr: foreshard_executor_unreadable_records > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} migrations can only be continued by a newer release than that of {{ $labels.instance }}.'
+          runbook_url: docs/runbook.md#a-process-is-down
+
+  - name: foreshard-jobs
+    rules:
+      - alert: ForeshardCheckpointsFail
+        expr: increase(flink_jobmanager_job_numberOfFailedCheckpoints{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[15m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: 'Checkpoints of {{ $labels.job_name }} fail.'
+          runbook_url: docs/runbook.md#scores-and-moves-are-late
+
+      - alert: ForeshardJobRestarts
+        expr: increase(flink_jobmanager_job_numRestarts{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[15m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: 'The job {{ $labels.job_name }} restarts again and again.'
+          runbook_url: docs/runbook.md#scores-and-moves-are-late
+
+      - alert: ForeshardJobLags
+        expr: sum by (job_name) (flink_taskmanager_job_task_operator_pendingRecords{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}) > 100000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanize }} records wait for the job {{ $labels.job_name }}.'
+          runbook_url: docs/runbook.md#scores-and-moves-are-late
