@@ -1,6 +1,7 @@
 package io.foreshard.operations;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ final class Cached<T> implements Supplier<T> {
 
     private final Duration timeToLive;
     private final Supplier<T> source;
+    private final AtomicBoolean outdated = new AtomicBoolean();
     private @Nullable Supplier<T> outcome;
     private long expiryNanos;
 
@@ -19,16 +21,16 @@ final class Cached<T> implements Supplier<T> {
 
     @Override
     public synchronized T get() {
-        if (outcome == null || System.nanoTime() - expiryNanos > 0) {
+        if (outdated.getAndSet(false) || outcome == null || System.nanoTime() - expiryNanos > 0) {
             outcome = compute();
             expiryNanos = System.nanoTime() + timeToLive.toNanos();
         }
         return outcome.get();
     }
 
-    /** Makes the next caller get a new answer. */
-    synchronized void invalidate() {
-        outcome = null;
+    /** Makes the next caller get a new answer. It does not wait for one that is being computed. */
+    void invalidate() {
+        outdated.set(true);
     }
 
     private Supplier<T> compute() {

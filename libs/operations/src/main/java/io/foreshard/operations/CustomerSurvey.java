@@ -15,6 +15,7 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.ReportingJob;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,7 @@ final class CustomerSurvey {
     private final String customer;
     private final @Nullable String wantedItem;
     private final Instant now = Instant.now();
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
     private boolean allStoresAnswered = true;
 
     /** @param item absent for all items */
@@ -73,6 +74,14 @@ final class CustomerSurvey {
                 .filter(name -> wantedItem == null || name.equals(wantedItem) || name.equals(ItemId.WHOLE_CUSTOMER))
                 .distinct()
                 .toList();
+        if (wantedItem == null) {
+            // The stores have listed only their first items, which need not be the ones in use.
+            stored.addAll(awaitAll(names.stream()
+                    .limit(MAX_ITEMS)
+                    .filter(name -> !stored.contains(name) && !name.equals(ItemId.WHOLE_CUSTOMER))
+                    .map(this::askHome)
+                    .toList()));
+        }
         List<ItemFacts> facts = names.stream()
                 .limit(MAX_ITEMS)
                 .map(name -> factsOf(name, stored))
@@ -106,7 +115,7 @@ final class CustomerSurvey {
                 facts.stream().map(explainer::explain).toList(),
                 names.size() > MAX_ITEMS,
                 moves,
-                warnings);
+                List.copyOf(warnings));
     }
 
     private String presence(PartitionId newItems) {
@@ -118,8 +127,8 @@ final class CustomerSurvey {
         if (!allStoresAnswered) {
             return subject + " is in none of the stores that have answered.";
         }
-        return subject + " does not exist: no store holds any of its data."
-                + (accessed ? " The access logs name it, but what was never written is not moved." : "");
+        return subject + " does not exist: it was never written, or has been deleted."
+                + (accessed ? " The access logs name it, but without data there is nothing to move." : "");
     }
 
     private void warn(String what, String why) {
@@ -138,6 +147,10 @@ final class CustomerSurvey {
                     .keySet()
                     .forEach(id -> answers.add(Answer.ask(threads, () -> ownedBy(id))));
         }
+        return awaitAll(answers);
+    }
+
+    private Set<String> awaitAll(List<Answer<List<String>>> answers) {
         Set<String> names = new TreeSet<>();
         for (Answer<List<String>> answer : answers) {
             answer.await(this::warnOfStore).ifPresent(names::addAll);
@@ -174,9 +187,7 @@ final class CustomerSurvey {
     private ItemFacts factsOf(String name, Set<String> stored) {
         ItemId item = new ItemId(customer, name);
         Located located = map.locate(item);
-        boolean mayExist = name.equals(ItemId.WHOLE_CUSTOMER)
-                ? !stored.isEmpty()
-                : stored.contains(name) || (wantedItem == null && stored.size() > MAX_ITEMS);
+        boolean mayExist = name.equals(ItemId.WHOLE_CUSTOMER) ? !stored.isEmpty() : stored.contains(name);
         return new ItemFacts(
                 item,
                 mayExist || !allStoresAnswered,

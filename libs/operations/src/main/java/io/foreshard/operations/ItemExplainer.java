@@ -217,7 +217,9 @@ final class ItemExplainer {
 
     private Stay stay(ItemStanding standing) {
         boolean isAboutToMove = Set.of("DUE", "MOVING", "PROBATION").contains(standing.getCause());
-        String opening = isAboutToMove ? "No executor has begun a move yet: " : "It does not move now: ";
+        String to = standing.getWantedRegion() == null ? "" : " to " + standing.getWantedRegion();
+        String opening =
+                isAboutToMove ? "No executor has begun its move" + to + " yet: " : "It does not move" + to + " now: ";
         return new Stay(
                 standing.getCause(),
                 (Words.sentence(opening + standing.getReason()) + " " + standing.getOutlook()).strip(),

@@ -48,9 +48,9 @@ public final class KnownPolicies {
     }
 
     public synchronized Content read() {
-        boolean unused = servers.read(Topic.PLACEMENT_POLICIES, policies -> {
+        servers.scan(Topic.PLACEMENT_POLICIES, policies -> {
             RecordCodec<PlacementPolicy> codec = RecordCodec.of(PlacementPolicy.class, policies.schemas());
-            return tail.readNew(policies, Instant.EPOCH, record -> take(record, codec));
+            tail.readNew(policies, Instant.EPOCH, () -> {}, record -> take(record, codec));
         });
         return new Content(new TreeMap<>(byId), List.copyOf(unreadable.values()));
     }

@@ -122,7 +122,17 @@ final class PastMoves {
 
     /** Returns the moves with the oldest first. */
     List<PastMove> list() {
-        return byTime.stream().map(this::describe).toList();
+        return byTime.stream()
+                .filter(entry -> !isRepeat(entry))
+                .map(this::describe)
+                .toList();
+    }
+
+    /** A request that Kafka delivers again is refused, although it was carried out. */
+    private boolean isRepeat(Entry entry) {
+        String id = entry.first().getMigrationId();
+        return entry.outcome() == PastMove.Outcome.REFUSED
+                && (byKey.containsKey(PastMove.Outcome.MOVED + id) || byKey.containsKey(PastMove.Outcome.ABORTED + id));
     }
 
     private PastMove describe(Entry entry) {

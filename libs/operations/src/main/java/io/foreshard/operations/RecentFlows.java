@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Counts the moves between regions of the last hour, minute by minute. Each call reads only the new events. Thread-safe. */
 final class RecentFlows {
@@ -47,15 +48,17 @@ final class RecentFlows {
     synchronized Flows read(Instant now) {
         Instant begin = now.minus(PERIOD).truncatedTo(ChronoUnit.MINUTES);
         Map<Integer, Instant> firstRead = new HashMap<>();
-        boolean complete = servers.read(Topic.MIGRATION_EVENTS, events -> {
+        AtomicBoolean skipped = new AtomicBoolean();
+        servers.scan(Topic.MIGRATION_EVENTS, events -> {
             var decoder = events.decoding(MigrationEvent.class, this::add, unreadable -> {});
-            return tail.readNew(
+            tail.readNew(
                     events,
                     begin,
+                    () -> skipped.set(true),
                     decoder.andThen(record ->
                             firstRead.putIfAbsent(record.partition(), Instant.ofEpochMilli(record.timestamp()))));
         });
-        if (!complete && !firstRead.isEmpty()) {
+        if (skipped.get() && !firstRead.isEmpty()) {
             completeSince = Collections.max(firstRead.values()).truncatedTo(ChronoUnit.MINUTES);
         }
         Instant since = Collections.max(List.of(begin, completeSince));

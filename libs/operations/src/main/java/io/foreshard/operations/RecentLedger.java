@@ -29,11 +29,13 @@ final class RecentLedger {
     }
 
     synchronized Benefit read(Instant now) {
-        boolean complete = servers.read(
+        servers.scan(
                 Topic.PLACEMENT_LEDGER,
                 ledger -> tail.readNew(
-                        ledger, now.minus(PERIOD), ledger.decoding(LedgerEntry.class, this::add, unreadable -> {})));
-        truncated |= !complete;
+                        ledger,
+                        now.minus(PERIOD),
+                        this::restart,
+                        ledger.decoding(LedgerEntry.class, this::add, unreadable -> {})));
         TimeScale scale = servers.configuration().timeScale();
         Instant since = scale.toEventTime(now).minus(PERIOD);
         if (truncated && !entries.isEmpty()) {
@@ -43,6 +45,11 @@ final class RecentLedger {
         LedgerTotals totals = new LedgerTotals(since.toEpochMilli());
         entries.forEach(totals::add);
         return totals.benefit(scale.toClockTime(since));
+    }
+
+    private void restart() {
+        entries.clear();
+        truncated = true;
     }
 
     private void add(LedgerEntry entry) {

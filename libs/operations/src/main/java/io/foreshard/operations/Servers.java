@@ -36,6 +36,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.admin.Admin;
@@ -138,6 +139,13 @@ public final class Servers implements AutoCloseable {
     /** Asks the cache of a region whether it works, and returns what was found. */
     public String askCache(CacheConfiguration cache) {
         return CacheCheck.ask(cache, from, PATIENT);
+    }
+
+    void scan(Topic topic, Consumer<TopicReading> work) {
+        boolean unused = read(topic, reading -> {
+            work.accept(reading);
+            return true;
+        });
     }
 
     /** Lends a reader of the topic for the time of the work. */

@@ -32,6 +32,7 @@ record StatusSurvey(
         Supplier<Benefit> benefit) {
 
     private static final int MAX_STUCK_MOVES = 20;
+    private static final int MAX_DEAD_LETTERS_READ = 50;
 
     /** A dead letter causes a warning for this long. */
     private static final Duration DEAD_LETTER_PERIOD = Duration.ofHours(1);
@@ -141,24 +142,29 @@ record StatusSurvey(
         return counts;
     }
 
-    /** Counts them by their offsets, and reads only the latest one. */
+    /** Reads only the latest ones. More are counted by their offsets, which also count the markers of transactions. */
     private Part deadLetters() {
         return servers.read(Topic.DEAD_LETTERS, reading -> {
             List<TopicPartition> partitions = reading.partitions();
             Offsets.Range recent = reading.offsetsAt(partitions, Instant.now().minus(DEAD_LETTER_PERIOD))
                     .until(reading.ends(partitions));
             List<DeadLetter> latest = new ArrayList<>();
-            reading.read(recent.latest(2), reading.decoding(DeadLetter.class, latest::add, unreadable -> {}));
+            reading.read(
+                    recent.latest(MAX_DEAD_LETTERS_READ),
+                    reading.decoding(DeadLetter.class, latest::add, unreadable -> {}));
             if (latest.isEmpty()) {
                 return new Part(Kind.DEAD_LETTERS, "dead letters", Health.OK, "none in the last hour");
             }
+            String count = recent.size() <= MAX_DEAD_LETTERS_READ
+                    ? Words.number(latest.size())
+                    : "about " + Words.number(recent.size());
             DeadLetter letter = latest.get(latest.size() - 1);
             return new Part(
                     Kind.DEAD_LETTERS,
                     "dead letters",
                     Health.WARNING,
-                    Words.number(recent.size()) + " in the last hour, the latest from " + letter.getTopic() + ": "
-                            + letter.getDetail() + "; see: foreshard tail dead-letters --since 1h");
+                    count + " in the last hour, the latest from " + letter.getTopic() + ": " + letter.getDetail()
+                            + "; see: foreshard tail dead-letters --since 1h");
         });
     }
 

@@ -20,16 +20,19 @@ final class TopicTail {
     }
 
     /**
-     * Passes on the records that no earlier call has passed on, also if that one has failed halfway.
+     * Passes on the records that no earlier call has passed on, also if one has failed halfway.
      *
      * @param since earlier records are skipped
-     * @return false if later ones were skipped too, because there were too many
+     * @param onGap is called first if later ones are skipped too, because there are too many
      */
-    boolean readNew(TopicReading reading, Instant since, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+    void readNew(TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         List<TopicPartition> partitions = reading.partitions();
         Offsets.Range unread =
                 reading.offsetsAt(partitions, since).notBefore(next).until(reading.ends(partitions));
         Offsets.Range latest = unread.latest(maxRecords);
+        if (latest.size() < unread.size()) {
+            onGap.run();
+        }
         Map<TopicPartition, Long> reached = new HashMap<>(latest.from().byPartition());
         try {
             reading.read(latest, record -> {
@@ -40,6 +43,5 @@ final class TopicTail {
         } finally {
             next = new Offsets(reached);
         }
-        return latest.size() == unread.size();
     }
 }

@@ -91,6 +91,17 @@ class PastMovesTest {
     }
 
     @Test
+    void aRequestThatIsDeliveredAgainIsNoFailedAttempt() {
+        PastMoves moves = since(Instant.EPOCH, 10);
+        moves.add(event("ann", MigrationState.COMMITTED, NOW).build());
+        moves.add(event("ann", MigrationState.REFUSED, NOW.plusSeconds(1)).build());
+        moves.add(event("bob", MigrationState.REFUSED, NOW.plusSeconds(2)).build());
+        assertEquals(
+                List.of(PastMove.Outcome.MOVED, PastMove.Outcome.REFUSED),
+                moves.list().stream().map(PastMove::outcome).toList());
+    }
+
+    @Test
     void theLimitKeepsTheLatestMoves() {
         PastMoves moves = since(Instant.EPOCH, 2);
         for (int second : new int[] {2, 4, 1, 3}) {

@@ -1,0 +1,246 @@
+package io.foreshard.operations;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
+import io.foreshard.partitions.etcd.ControlKeys;
+import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.TopicCreation;
+import io.foreshard.servers.EtcdServer;
+import io.foreshard.servers.RedisOptions;
+import io.foreshard.servers.RedisServer;
+import io.foreshard.servers.SharedKafka;
+import io.foreshard.servers.TemporaryFolder;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Tests the read model on real servers without executors and jobs: what it says when they are missing, and how it reads long topics. The store of us-1 does
+ * not run either. A stack with all parts is asked in the system tests.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OperationsIT {
+
+    private static final Region EU = new Region("eu");
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int MOVES = 3_000;
+
+    /** The n-th move happened n minutes before this time. */
+    private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS).minus(Duration.ofHours(2));
+
+    private final Resources resources = new Resources();
+    private ForeshardConfiguration configuration;
+    private Servers servers;
+    private Operations operations;
+    private KafkaProducer<byte[], byte[]> producer;
+
+    @BeforeAll
+    void start() {
+        TemporaryFolder folder = resources.add(TemporaryFolder.create("operations-it"));
+        EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
+        RedisServer eu = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.relaxedStore()));
+        RedisServer us = resources.add(RedisServer.start(folder.resolve("us"), RedisOptions.relaxedStore()));
+        configuration = Samples.document()
+                .set("kafka.topicPrefix", SharedKafka.newPrefix())
+                .set("kafka.bootstrapServers", List.of(SharedKafka.get().bootstrapServers()))
+                .set("etcd.endpoints", List.of(URI.create(etcd.endpoint()).getAuthority()))
+                .set("partitions.eu-1.port", eu.port())
+                .set("partitions.eu-1.password", new Secret(eu.password()))
+                .set("partitions.us-1.port", us.port())
+                .toConfiguration(Map.of());
+        us.stop();
+        servers = resources.add(new Servers(configuration, EU));
+        TopicCreation.create(
+                servers.admin(),
+                Arrays.stream(Topic.values())
+                        .map(topic -> new NewTopic(name(topic), topic == Topic.MIGRATION_EVENTS ? 4 : 1, (short) 1))
+                        .toList());
+        servers.store(Samples.EU).initialize(new ShardMap(servers.etcd()).initializeRule(List.of(Samples.EU)));
+        operations = resources.add(Operations.open(configuration, EU, Duration.ofSeconds(1)));
+        producer = resources.add(new KafkaProducer<>(
+                new HashMap<String, Object>(configuration.kafka().clientProperties(EU)),
+                new ByteArraySerializer(),
+                new ByteArraySerializer()));
+        for (int minutes = MOVES; minutes > 0; minutes--) {
+            publishMove("c" + minutes, start.minus(Duration.ofMinutes(minutes)));
+        }
+        producer.flush();
+    }
+
+    @AfterAll
+    void stop() {
+        resources.close();
+    }
+
+    private String name(Topic topic) {
+        return configuration.kafka().name(topic);
+    }
+
+    private void publishMove(String customer, Instant time) {
+        RecordCodec<MigrationEvent> codec = RecordCodec.of(MigrationEvent.class);
+        for (MigrationState state : EnumSet.range(MigrationState.FROZEN, MigrationState.COOLDOWN)) {
+            byte[] value = codec.encode(
+                    Samples.event(customer, state, time).setBytes(100).build());
+            var unused = producer.send(new ProducerRecord<>(
+                    name(Topic.MIGRATION_EVENTS), null, time.toEpochMilli(), RecordKeys.ofCustomer(customer), value));
+        }
+    }
+
+    private static List<String> customers(List<PastMove> moves) {
+        return moves.stream().map(PastMove::customer).toList();
+    }
+
+    private Instant minutesBeforeStart(int minutes) {
+        return start.minus(Duration.ofMinutes(minutes));
+    }
+
+    @Test
+    void historyFindsTheMovesOfAPeriodOrOfACustomer() {
+        History period = operations.history(
+                new History.Filter(null, null, minutesBeforeStart(702), minutesBeforeStart(700), 10));
+        assertEquals(List.of("c702", "c701", "c700"), customers(period.moves()));
+        assertFalse(period.truncated());
+        assertTrue(period.summary().startsWith("3 moves with 300 bytes, and 0 failed attempts"), period.summary());
+
+        assertEquals(
+                MOVES,
+                operations
+                        .history(new History.Filter(null, null, Instant.EPOCH, start, 5_000))
+                        .moves()
+                        .size());
+        assertEquals(
+                List.of("c2999"),
+                customers(operations
+                        .history(new History.Filter("c2999", null, Instant.EPOCH, null, 10))
+                        .moves()));
+        History none = operations.history(new History.Filter("c2999", "other", Instant.EPOCH, null, 10));
+        assertTrue(none.summary().startsWith("No move is on record"), none.summary());
+    }
+
+    @Test
+    void theLatestMovesAreFoundWithoutReadingTheWholeTopic() {
+        History.Filter latest = new History.Filter(null, null, Instant.EPOCH, start, 2);
+        PastMoves moves = new PastMoves(latest, servers::regionOf);
+        assertTrue(
+                new HistorySearch(servers).search(latest, moves, 50, Instant.now()), "50 of 12,000 records are enough");
+        assertEquals(List.of("c2", "c1"), customers(moves.list()));
+
+        History.Filter all = new History.Filter(null, null, Instant.EPOCH, start, MOVES);
+        assertFalse(new HistorySearch(servers).search(all, new PastMoves(all, servers::regionOf), 50, Instant.now()));
+    }
+
+    @Test
+    void flowsCountEachMoveOfTheLastHourOnceHoweverOftenTheyAreRead() {
+        RecentFlows flows = new RecentFlows(servers);
+        assertEquals(List.of(), flows.read(Instant.now()).flows());
+        for (int moves = 1; moves <= 3; moves++) {
+            publishMove("recent" + moves, Instant.now());
+            producer.flush();
+            Overview.Flow flow = flows.read(Instant.now()).flows().get(0);
+            assertEquals(new Overview.Flow("eu", "us", moves, 100L * moves, flow.usd()), flow);
+        }
+        assertEquals(
+                List.of(),
+                flows.read(Instant.now().plus(Duration.ofMinutes(62))).flows());
+    }
+
+    @Test
+    void statusNamesWhatIsMissingAndHowFarAJobIsBehind() throws Exception {
+        TopicPartition accesses = new TopicPartition(name(Topic.ACCESS_LOGS), 0);
+        for (int minutes : new int[] {90, 20, 1}) {
+            long time = Instant.now().minus(Duration.ofMinutes(minutes)).toEpochMilli();
+            producer.send(new ProducerRecord<>(accesses.topic(), 0, time, new byte[1], new byte[1]))
+                    .get();
+        }
+        servers.admin()
+                .alterConsumerGroupOffsets(
+                        configuration.kafka().topicPrefix() + "foreshard-analyzer",
+                        Map.of(accesses, new OffsetAndMetadata(1)))
+                .all()
+                .get();
+
+        Status status = operations.status();
+        assertEquals(
+                "Something has failed: partition us-1, executors, analyzer, planner.",
+                status.summary(),
+                status::toString);
+        Status.Part analyzer = status.parts().stream()
+                .filter(part -> part.name().equals("analyzer"))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(
+                analyzer.text().matches("did not answer .* is 2\\d min and 2 records behind its input"),
+                analyzer.text());
+
+        JobHealth health = new JobHealth(servers, new JobQueries(servers, SOON));
+        Function<Integer, Health> behindBy = minutes -> health.judge(
+                        ReportingJob.ANALYZER, true, Optional.of(new JobHealth.Lag(2, Duration.ofMinutes(minutes))))
+                .health();
+        assertEquals(List.of(Health.OK, Health.WARNING), List.of(behindBy.apply(4), behindBy.apply(6)));
+    }
+
+    @Test
+    void withoutTheJobsAnExplanationHasWhatTheServersKnow() {
+        Explanation explanation = operations.explain("c5", null);
+        assertEquals(List.of("Customer c5 is in none of the stores that have answered."), explanation.sentences());
+        assertEquals(List.of("c5"), customers(explanation.moves()));
+        assertEquals(3, explanation.warnings().size(), explanation::toString);
+        assertTrue(
+                explanation.warnings().get(2).startsWith("The planner did not answer within 1 s"),
+                explanation::toString);
+        assertThrows(IllegalArgumentException.class, () -> operations.explain("", null));
+    }
+
+    @Test
+    void aControlKeepsWhoHasSetItAndEarlierReleasesStillReadIt() {
+        Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        ItemId item = new ItemId("ann", "cart");
+        operations.hold(item, new Author("bea", "audit"));
+        new ControlKeys(servers.etcd(), "cyd").evacuate(Samples.US, "old disks");
+        List<Control> controls = Controls.read(servers, Instant.now()).all();
+        assertEquals(
+                List.of("HOLD ann:cart bea audit", "EVACUATION us-1 cyd old disks"),
+                controls.stream()
+                        .map(one -> one.kind() + " " + one.subject() + " " + one.by() + " " + one.reason())
+                        .toList());
+        assertFalse(Objects.requireNonNull(controls.get(0).since()).isBefore(before));
+        assertEquals(
+                Map.of(item, "audit"), new ControlKeys(servers.etcd()).read().held());
+        operations.release(item, new Author("bea", ""));
+        new ControlKeys(servers.etcd()).endDrain(Samples.US);
+        assertEquals(List.of(), Controls.read(servers, Instant.now()).all());
+    }
+}
