@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks the alerts and the dashboard with Prometheus' own tool, and against the documentation. That the processes export the metrics is checked where they
- * run, in {@code ConsoleIT} and {@code FlinkClusterIT}.
+ * run, in {@code ConsoleIT}.
  */
 class MonitoringTest {
 

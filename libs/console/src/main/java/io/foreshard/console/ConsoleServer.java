@@ -42,6 +42,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final Resources resources = new Resources();
     private final CompletableFuture<Integer> port = new CompletableFuture<>();
     private final AtomicInteger connections = new AtomicInteger();
+    private volatile boolean closed;
 
     private ConsoleServer(ConsoleConfiguration configuration, String executor) {
         this.configuration = configuration;
@@ -76,7 +77,9 @@ public final class ConsoleServer implements AutoCloseable {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("the console could not start; migrations continue without it", e);
+            if (!closed) {
+                LOG.error("the console could not start; migrations continue without it", e);
+            }
             port.completeExceptionally(e);
         }
     }
@@ -99,7 +102,7 @@ public final class ConsoleServer implements AutoCloseable {
                 return server.actualPort();
             } catch (ExecutionException e) {
                 server.close();
-                if (first) {
+                if (first && !closed) {
                     LOG.info(
                             "the console cannot listen on {}:{} ({}), and keeps trying. That is expected if another"
                                     + " executor on this host serves it; otherwise change console.port or console.bindAddress",
@@ -113,7 +116,7 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     private void admit(HttpConnection connection) {
-        connection.closeHandler(closed -> connections.decrementAndGet());
+        connection.closeHandler(ended -> connections.decrementAndGet());
         if (connections.incrementAndGet() > MAX_CONNECTIONS) {
             connection.close();
         }
@@ -128,11 +131,14 @@ public final class ConsoleServer implements AutoCloseable {
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
                 .setUseDaemonThread(true)
+                // On a busy host, loading the classes for the first request would be logged as a blocked thread.
+                .setMaxEventLoopExecuteTime(Duration.ofMinutes(1).toNanos())
                 .setFileSystemOptions(noFiles));
     }
 
     @Override
     public void close() {
+        closed = true;
         resources.close();
     }
 }
