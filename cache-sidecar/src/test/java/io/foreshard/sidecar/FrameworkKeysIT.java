@@ -30,6 +30,10 @@ class FrameworkKeysIT {
                 .toList();
     }
 
+    static String partitionOf(RawConnection client, String key) throws IOException {
+        return client.call("FORESHARD.HOME", key).split("\r\n", -1)[4];
+    }
+
     @Test
     void sessions_and_keys_without_a_customer_are_read_strictly() throws IOException {
         try (ModelSidecar one = new ModelSidecar(List.of(ModelSidecar.EU_1), RULES);
@@ -50,6 +54,7 @@ class FrameworkKeysIT {
 
                 assertEquals(key.endsWith(":cart") ? "$1\r\nv\r\n" : "$-1\r\n", reader.call("GET", key), key);
             }
+            assertEquals(2, other.plane.local().entries(), "only the carts are cached");
         }
     }
 
@@ -60,12 +65,25 @@ class FrameworkKeysIT {
             Set<String> sessions = new HashSet<>();
             Set<String> ofUser = new HashSet<>();
             for (int i = 0; i < 30; i++) {
-                sessions.add(client.call("FORESHARD.HOME", "sess:u" + i));
-                ofUser.add(client.call("FORESHARD.HOME", "user:42:item" + i));
+                sessions.add(partitionOf(client, "sess:u" + i));
+                ofUser.add(partitionOf(client, "user:42:item" + i));
             }
 
             assertEquals(2, sessions.size());
-            assertEquals(Set.of(client.call("FORESHARD.HOME", "42:any")), ofUser);
+            assertEquals(Set.of(partitionOf(client, "42:any")), ofUser);
+        }
+    }
+
+    @Test
+    void a_client_can_ask_what_the_rules_make_of_a_key() throws IOException {
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.EU_1), RULES);
+                RawConnection client = new RawConnection(sidecar.port())) {
+            assertEquals(
+                    "*8 customer 2001%3Adb8 item 2001%3Adb8:#key#0#sess:2001:db8#cbbc2aeb rule sess:{customer} reads strict ",
+                    client.call("FORESHARD.KEY", "sess:2001:db8").replaceAll("\r\n(\\$\\d+\r\n)?", " "));
+            assertEquals(
+                    "*8 customer session item session:a rule none reads bounded ",
+                    client.call("FORESHARD.KEY", "session:a").replaceAll("\r\n(\\$\\d+\r\n)?", " "));
         }
     }
 
@@ -118,7 +136,23 @@ class FrameworkKeysIT {
             client.call("AUTH", "alice", "wonder");
 
             assertTrue(client.call("GET", "sess:cust42").startsWith("-NOPERM"));
-            assertTrue(client.call("GET", "cust42:#key#0#sess:cust42").startsWith("-NOPERM"));
+            assertTrue(client.call("GET", "cust42:#key#0#sess:cust42#23d5d2e3").startsWith("-NOPERM"));
+        }
+    }
+
+    @Test
+    void keys_of_earlier_releases_that_look_encoded_keep_their_own_data_listing_and_rights() throws IOException {
+        Map<String, Object> alice =
+                Map.of("sidecar.users.alice.password", "wonder", "sidecar.users.alice.keyPatterns", List.of("c:*"));
+        try (ModelSidecar open = new ModelSidecar(List.of(ModelSidecar.EU_1));
+                ModelSidecar guarded = open.with(alice);
+                RawConnection anybody = new RawConnection(open.port());
+                RawConnection client = new RawConnection(guarded.port())) {
+            client.call("AUTH", "alice", "wonder");
+            assertEquals("+OK\r\n", client.call("SET", "c:#key#0#c", "old"));
+            assertEquals("+OK\r\n", anybody.call("SET", "c", "new"));
+            assertEquals("$3\r\nold\r\n", client.call("GET", "c:#key#0#c"));
+            assertEquals(List.of("c:#key#0#c"), names(client.call("KEYS", "c:*")));
         }
     }
 }

@@ -30,6 +30,7 @@ final class CommandTable {
         Scans scans = new Scans(services.keys(), services.listings());
         add("scan", -2, SCAN, 0, "Lists keys page by page", scans::scan);
         add("keys", 2, SCAN, 0, "Lists keys", scans::keys);
+        add("foreshard.key", 2, SCAN, 1, "Shows what the key rules make of a key", services.keys()::explain);
         addHomes(services.homes());
         group = "transactions";
         addTransactions(services.multiAsBatch());

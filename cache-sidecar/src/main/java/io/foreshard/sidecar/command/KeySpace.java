@@ -2,8 +2,12 @@ package io.foreshard.sidecar.command;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.resp.Reply;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -30,8 +34,20 @@ public final class KeySpace {
         if (rules.isPlain(database, name)) {
             return new Key(name);
         }
-        KeyRules.Mapped mapped = rules.map(database, name);
-        return Key.of(mapped.item(), mapped.strict());
+        return Key.of(rules.map(database, name));
+    }
+
+    /** FORESHARD.KEY, with which a user checks the rules. */
+    Plan explain(Arguments arguments) throws CommandException {
+        Key key = arguments.key(1);
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("customer", key.item().customerId());
+        fields.put("item", key.item().key());
+        fields.put(
+                "rule",
+                rules.ruleOf(arguments.bytes(1).array()).map(KeyRule::toString).orElse("none"));
+        fields.put("reads", key.isStrict() || arguments.session().isStrict() ? "strict" : "bounded");
+        return new Plan.Answer(Replies.pairs(fields, Reply.Bulk::of));
     }
 
     /** The item whose home an application asks for. The rows of a table group keep their identity under all rules. */

@@ -205,7 +205,8 @@ final class HomeConnection implements AutoCloseable {
     private Set<String> perhapsNewCustomers(List<HomeRequest.Write> batch) {
         Set<String> customers = new HashSet<>();
         for (HomeRequest.Write write : batch) {
-            if (settings.newCustomers().mayBelongElsewhere(write.home())
+            if (write.key().isLocal()
+                    && settings.newCustomers().mayBelongElsewhere(write.home())
                     && write.remaining().stream()
                             .anyMatch(step -> step.mutation().creates())) {
                 customers.add(write.key().item().customerId());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
+import io.foreshard.core.keys.KeyRules;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +21,18 @@ public final class Key {
     private final byte[] bytes;
     private final long hash;
     private final boolean strict;
+    private final boolean local;
     private volatile @Nullable ItemId item;
 
     /** Wraps without copying. */
     public Key(byte[] bytes) {
-        this(bytes, false);
+        this(bytes, false, true);
     }
 
-    private Key(byte[] bytes, boolean strict) {
+    private Key(byte[] bytes, boolean strict, boolean local) {
         this.bytes = bytes;
         this.strict = strict;
+        this.local = local;
         long h = SEED;
         for (byte b : bytes) {
             h = (h ^ (b & 0xff)) * MULTIPLIER;
@@ -39,13 +42,12 @@ public final class Key {
     }
 
     public static Key of(ItemId item) {
-        return of(item, false);
+        return of(new KeyRules.Mapped(item, false, true));
     }
 
-    /** @param strict see {@link #isStrict} */
-    public static Key of(ItemId item, boolean strict) {
-        Key key = new Key(item.key().getBytes(UTF_8), strict);
-        key.item = item;
+    public static Key of(KeyRules.Mapped mapped) {
+        Key key = new Key(mapped.item().key().getBytes(UTF_8), mapped.strict(), mapped.local());
+        key.item = mapped.item();
         return key;
     }
 
@@ -72,6 +74,11 @@ public final class Key {
     /** Whether a client's read of it must go to the home, whatever its connection has chosen. This is no part of its identity. */
     public boolean isStrict() {
         return strict;
+    }
+
+    /** Whether a write of it may give a new customer a home in this region. This is no part of its identity. */
+    boolean isLocal() {
+        return local;
     }
 
     private int colon() {

@@ -278,7 +278,10 @@ public final class ReadPath {
         if (!lookup.isPrefetch()) {
             local.markSuperseded(lookup.key);
         }
-        if (local.fill(copy, lookup.token, now) && copy.watermark().clocksAgree()) {
+        // No cache ever answers for a strict key, so a copy of it would only spread sessions over the regions.
+        if (!lookup.key.isStrict()
+                && local.fill(copy, lookup.token, now)
+                && copy.watermark().clocksAgree()) {
             regional.fill(copy, lookup.found.token());
         }
         return copy;

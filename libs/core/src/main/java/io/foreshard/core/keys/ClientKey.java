@@ -12,13 +12,17 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /**
  * A key as a client knows it, and its encoding in the id of an item. Immutable.
  *
- * <p>A key that is not itself the identity of its item is kept in the item's id as {@code #key#DATABASE#KEY}, with percent signs, control characters and broken
+ * <p>A key that is not itself the identity of its item is kept in the item's id as {@code #key#DATABASE#KEY#CHECKSUM}, with percent signs, control characters and broken
  * UTF-8 escaped. Two keys therefore never share an item, and a listing can return them. If that is too long, the id holds the key's beginning, two percent signs
  * and a digest. This format is part of the stored data and must not change.
+ *
+ * <p>Earlier releases accepted every identity as a key, so no prefix can be reserved. The checksum, a CRC-32 of the identity before it, tells an encoded key
+ * from one that merely looks like it.
  *
  * @param name all of the key, or its beginning if it is not complete
  * @param complete false if the item holds only a digest of the rest
@@ -49,8 +53,9 @@ public record ClientKey(int database, Bytes name, boolean complete) {
         if (!item.itemId().startsWith(MARKER)) {
             return Optional.empty();
         }
-        Matcher parts = ENCODED.matcher(item.itemId());
-        return parts.matches()
+        String unchecked = item.itemId().substring(0, item.itemId().lastIndexOf('#'));
+        Matcher parts = ENCODED.matcher(unchecked);
+        return parts.matches() && item.itemId().equals(withChecksum(item.customerId(), unchecked))
                 ? Optional.of(new ClientKey(
                         Integer.parseInt(parts.group(1)), unescape(parts.group(2)), parts.group(3) == null))
                 : Optional.empty();
@@ -59,12 +64,19 @@ public record ClientKey(int database, Bytes name, boolean complete) {
     static ItemId encode(String customerId, int database, byte[] key) {
         String head = MARKER + database + "#";
         if (key.length <= ItemId.MAX_BYTES) {
-            String whole = head + escape(key, '%');
+            String whole = withChecksum(customerId, head + escape(key, '%'));
             if (ItemId.violation(customerId, whole).isEmpty()) {
                 return new ItemId(customerId, whole);
             }
         }
-        return new ItemId(customerId, head + escape(beginning(key, KEY_BEGINNING), '%') + "%%" + digest(key));
+        String shortened = head + escape(beginning(key, KEY_BEGINNING), '%') + "%%" + digest(key);
+        return new ItemId(customerId, withChecksum(customerId, shortened));
+    }
+
+    private static String withChecksum(String customerId, String itemId) {
+        CRC32 checksum = new CRC32();
+        checksum.update((customerId + ':' + itemId).getBytes(UTF_8));
+        return itemId + '#' + HexFormat.of().toHexDigits((int) checksum.getValue());
     }
 
     /** The id of the customer that these bytes name. Two customers that get the same id share their home, and nothing else. */

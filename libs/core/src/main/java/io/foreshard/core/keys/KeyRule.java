@@ -5,16 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Bytes;
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pattern that says which part of a key is its customer, such as {@code user:{customer}:*}, and how such keys are read. Immutable.
+ * A pattern that says which part of a key is its customer, such as {@code user:{customer}:*}, how such keys are read, and where a new customer starts.
+ * Immutable.
  *
- * <p>{@code *} stands for any text. {@code {customer}} takes everything up to the character that follows it in the pattern. If the pattern ends there or
- * continues with {@code *}, it takes everything up to the next colon. All other characters stand for themselves.
+ * <p>{@code *} stands for any text. {@code {customer}} takes everything up to the character that follows it in the pattern. Before {@code *} it takes
+ * everything up to the next colon, and at the end of the pattern the whole rest. All other characters stand for themselves.
  */
 public final class KeyRule implements Serializable {
 
@@ -23,17 +26,19 @@ public final class KeyRule implements Serializable {
     private static final int MAX_LENGTH = 256;
     private static final int ANY_TEXT = -1;
     private static final int CUSTOMER = -2;
+    private static final int END = -3;
 
     private final String pattern;
     private final boolean strict;
+    private final boolean local;
 
     /** The bytes of the pattern, with a token for each wildcard. */
     private final int[] tokens;
 
-    /** The byte before which the customer ends. */
+    /** The byte before which the customer ends, or {@link #END}. */
     private final int stop;
 
-    private KeyRule(String pattern, boolean strict) {
+    private KeyRule(String pattern, boolean strict, boolean local) {
         int at = pattern.indexOf(PLACEHOLDER);
         if (at < 0 || at != pattern.lastIndexOf(PLACEHOLDER) || pattern.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("'" + pattern + "' must contain " + PLACEHOLDER
@@ -42,25 +47,35 @@ public final class KeyRule implements Serializable {
         int[] after = tokensOf(pattern.substring(at + PLACEHOLDER.length())).toArray();
         this.pattern = pattern;
         this.strict = strict;
+        this.local = local;
         this.tokens = IntStream.concat(
                         IntStream.concat(tokensOf(pattern.substring(0, at)), IntStream.of(CUSTOMER)),
                         Arrays.stream(after))
                 .toArray();
-        this.stop = after.length == 0 || after[0] == ANY_TEXT ? ':' : after[0];
+        int next = after.length == 0 ? END : after[0];
+        this.stop = next == ANY_TEXT ? ':' : next;
     }
 
     /**
-     * Reads a pattern, which a space and {@code strict} (the default) or {@code bounded} may follow.
+     * Reads a pattern. The words {@code strict} (the default) or {@code bounded}, and {@code local} or {@code hash}, may follow it.
      *
      * @throws IllegalArgumentException if the text is no rule
      */
     public static KeyRule parse(String text) {
-        String[] words = text.strip().split("\\s+", -1);
-        String mode = words.length == 1 ? "strict" : words[1];
-        if (words.length > 2 || !(mode.equals("strict") || mode.equals("bounded"))) {
-            throw new IllegalArgumentException("only strict or bounded may follow the pattern in '" + text + "'");
+        List<String> words = new ArrayList<>(List.of(text.strip().split("\\s+", -1)));
+        String pattern = words.remove(0);
+        boolean strict = words.remove("strict") || !words.remove("bounded");
+        boolean local = words.remove("local") || (!words.remove("hash") && isLocalByDefault(pattern));
+        if (!words.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "only strict or bounded, and local or hash, may follow the pattern in '" + text + "'");
         }
-        return new KeyRule(words[0], mode.equals("strict"));
+        return new KeyRule(pattern, strict, local);
+    }
+
+    /** A pattern that ends with its customer makes a customer of nearly every key, and each one that starts locally would take an entry in etcd for ever. */
+    private static boolean isLocalByDefault(String pattern) {
+        return !pattern.endsWith(PLACEHOLDER) && !pattern.endsWith(PLACEHOLDER + "*");
     }
 
     private static IntStream tokensOf(String text) {
@@ -71,6 +86,11 @@ public final class KeyRule implements Serializable {
     /** Whether every read of these keys goes to the home, whatever the connection has chosen. */
     public boolean isStrict() {
         return strict;
+    }
+
+    /** Whether a new customer may be created in the region of its first write, and not at its hash. */
+    public boolean isLocal() {
+        return local;
     }
 
     /** The customer's part of the key, if the key matches. Only the latest star is remembered, since it can take whatever an earlier one could. */
@@ -149,7 +169,10 @@ public final class KeyRule implements Serializable {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof KeyRule rule && pattern.equals(rule.pattern) && strict == rule.strict;
+        return other instanceof KeyRule rule
+                && pattern.equals(rule.pattern)
+                && strict == rule.strict
+                && local == rule.local;
     }
 
     @Override
@@ -160,6 +183,7 @@ public final class KeyRule implements Serializable {
     /** The text that {@link #parse} reads. */
     @Override
     public String toString() {
-        return strict ? pattern : pattern + " bounded";
+        String firstHome = local ? " local" : " hash";
+        return pattern + (strict ? "" : " bounded") + (local == isLocalByDefault(pattern) ? "" : firstHome);
     }
 }

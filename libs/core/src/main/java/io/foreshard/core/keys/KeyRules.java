@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /**
  * Maps the keys of clients to items. The first rule that matches names the customer. Without one, a key of the form {@code customerId:itemId} is its own
- * identity, and any other key is a customer of its own and is read strictly. Immutable.
+ * identity, and any other key is a customer of its own, which starts at its hash and is read strictly. Immutable.
  */
 public record KeyRules(List<KeyRule> rules) {
 
@@ -29,8 +29,9 @@ public record KeyRules(List<KeyRule> rules) {
      * The item of a key.
      *
      * @param strict whether it must be read at its home
+     * @param local whether its customer, if that is new, may be created in the region of the write
      */
-    public record Mapped(ItemId item, boolean strict) {}
+    public record Mapped(ItemId item, boolean strict, boolean local) {}
 
     /** Whether the key is its own identity and follows the mode of its connection. This is a cheap test for most keys; false only means that {@link #map} must decide. */
     public boolean isPlain(int database, byte[] key) {
@@ -53,7 +54,7 @@ public record KeyRules(List<KeyRule> rules) {
     public Mapped map(int database, byte[] key) {
         Optional<ItemId> spelled = spelledBy(key);
         if (spelled.flatMap(ClientKey::decode).isPresent()) {
-            return new Mapped(spelled.orElseThrow(), true);
+            return new Mapped(spelled.orElseThrow(), true, false);
         }
         Optional<Match> match = firstMatch(key);
         byte[] customer = match.map(found -> found.customer().array())
@@ -63,7 +64,13 @@ public record KeyRules(List<KeyRule> rules) {
                 && Arrays.equals(customer, 0, customer.length, key, 0, colonOf(key));
         return new Mapped(
                 isOwnIdentity ? spelled.orElseThrow() : ClientKey.encode(ClientKey.customerId(customer), database, key),
-                match.map(Match::strict).orElse(spelled.isEmpty()));
+                match.map(found -> found.rule().isStrict()).orElse(spelled.isEmpty()),
+                match.map(found -> found.rule().isLocal()).orElse(spelled.isPresent()));
+    }
+
+    /** The first rule that matches the key. */
+    public Optional<KeyRule> ruleOf(byte[] key) {
+        return firstMatch(key).map(Match::rule);
     }
 
     /** The item whose identity the key is, if it has that form. */
@@ -112,14 +119,13 @@ public record KeyRules(List<KeyRule> rules) {
         return "rules-" + ClientKey.digest(rules.toString().getBytes(UTF_8)).substring(0, 8);
     }
 
-    private record Match(Bytes customer, boolean strict) {}
+    private record Match(Bytes customer, KeyRule rule) {}
 
     private Optional<Match> firstMatch(byte[] key) {
         for (int i = 0; i < rules.size(); i++) {
             Optional<byte[]> customer = rules.get(i).customerOf(key);
             if (customer.isPresent()) {
-                return Optional.of(
-                        new Match(Bytes.wrap(customer.get()), rules.get(i).isStrict()));
+                return Optional.of(new Match(Bytes.wrap(customer.get()), rules.get(i)));
             }
         }
         return Optional.empty();

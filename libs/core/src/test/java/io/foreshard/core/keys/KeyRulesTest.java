@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeyRulesTest {
@@ -33,26 +34,58 @@ class KeyRulesTest {
         return mapped.item().key() + (mapped.strict() ? " strict" : "");
     }
 
-    /** These identities are stored, so they must never change. */
+    /** These identities are stored, so they must never change. The checksums are from Python's zlib.crc32. */
     @Test
     void keys_have_the_documented_identities() {
         assertEquals("cust42:cart", mapped(RULES, 0, "cust42:cart"));
         assertEquals("cust42:lock:a strict", mapped(RULES, 0, "cust42:lock:a"));
-        assertEquals("42:#key#0#user:42:cart", mapped(RULES, 0, "user:42:cart"));
-        assertEquals("abc:#key#0#sess:abc strict", mapped(RULES, 0, "sess:abc"));
-        assertEquals("sess:abc:def", mapped(RULES, 0, "sess:abc:def"));
-        assertEquals("u%3A7:#key#0#cart:{u:7}:a strict", mapped(RULES, 0, "cart:{u:7}:a"));
-        assertEquals("cust42:#key#3#cust42:cart", mapped(RULES, 3, "cust42:cart"));
-        assertEquals("plain:#key#0#plain strict", mapped(KeyRules.NONE, 0, "plain"));
-        assertEquals("%3A1%3Aa:#key#0#:1:a strict", mapped(KeyRules.NONE, 0, ":1:a"));
-        assertEquals("%:#key#0# strict", mapped(KeyRules.NONE, 0, ""));
-        assertEquals("c%3A%FF%:#key#0#c:%FF%25 strict", mapped(KeyRules.NONE, 0, "c:\u00ff%"));
+        assertEquals("42:#key#0#user:42:cart#9432943a", mapped(RULES, 0, "user:42:cart"));
+        assertEquals("abc:#key#0#sess:abc#0058f44a strict", mapped(RULES, 0, "sess:abc"));
+        assertEquals("abc%3Adef:#key#0#sess:abc:def#7d22ad76 strict", mapped(RULES, 0, "sess:abc:def"));
+        assertEquals("u%3A7:#key#0#cart:{u:7}:a#911a34ee strict", mapped(RULES, 0, "cart:{u:7}:a"));
+        assertEquals("cust42:#key#3#cust42:cart#23a4a7a2", mapped(RULES, 3, "cust42:cart"));
+        assertEquals("plain:#key#0#plain#67bffb03 strict", mapped(KeyRules.NONE, 0, "plain"));
+        assertEquals("%3A1%3Aa:#key#0#:1:a#4836e13d strict", mapped(KeyRules.NONE, 0, ":1:a"));
+        assertEquals("%:#key#0##a6cbe87c strict", mapped(KeyRules.NONE, 0, ""));
+        assertEquals("c%3A%FF%:#key#0#c:%FF%25#96cd81d5 strict", mapped(KeyRules.NONE, 0, "c:\u00ff%"));
         // From: printf 'a%.0s' $(seq 600) | sha256sum
         String digest = "ba35c170729417f1499e0886e7e12fcdb4ab00ad411110ae1e888c766d4ed70d";
         assertEquals(
                 "a".repeat(30) + "~" + digest.substring(0, 32) + ":#key#0#" + "a".repeat(100) + "%%" + digest
-                        + " strict",
+                        + "#1c2e4193 strict",
                 mapped(KeyRules.NONE, 0, "a".repeat(600)));
+    }
+
+    @Test
+    void a_key_of_an_earlier_release_that_looks_encoded_is_an_ordinary_key() {
+        for (String key : List.of(
+                "c:#key#", "c:#key#0#a", "plain:#key#0#plain", "c:#key#3#c:a#00000000", "d:#key#0#plain#67bffb03")) {
+            assertEquals(key, mapped(KeyRules.NONE, 0, key));
+            assertEquals(new ClientKey(0, Bytes.utf8(key), true), ClientKey.of(ItemId.parse(key)));
+        }
+    }
+
+    @Test
+    void the_longest_customer_and_key_fit_into_an_identity() {
+        String key = "\u0001".repeat(100) + "{" + "c".repeat(128) + "}" + "x".repeat(500);
+        assertEquals(
+                ItemId.MAX_BYTES + " strict".length(), mapped(RULES, 15, key).length());
+    }
+
+    @Test
+    void a_customer_that_is_one_key_starts_at_its_hash_unless_its_rule_says_otherwise() {
+        KeyRules rules = rules(
+                "sess:{customer}",
+                "lock:{customer}*",
+                "user:{customer}:*",
+                "me:{customer} local bounded",
+                "ip:{customer}:* hash");
+        assertEquals(
+                List.of("user:1:cart", "me:1", "cust1:cart"),
+                Stream.of("sess:1", "lock:1", "user:1:cart", "me:1", "ip:1:2", "cust1:cart", "plain")
+                        .filter(key -> rules.map(0, key.getBytes(UTF_8)).local())
+                        .toList());
+        rules.rules().forEach(rule -> assertEquals(rule, KeyRule.parse(rule.toString())));
     }
 
     @Test
@@ -101,7 +134,7 @@ class KeyRulesTest {
             String before = text(random, 3, "a", "b", ":", "*");
             String after = text(random, 3, "a", "b", ":", "*");
             String key = text(random, 7, "a", "b", ":");
-            char stop = after.isEmpty() || after.startsWith("*") ? ':' : after.charAt(0);
+            char stop = (after + "\n").replace('*', ':').charAt(0);
             Matcher expected = Pattern.compile(
                             before.replace("*", ".*?") + "([^" + stop + "]++)" + after.replace("*", ".*?"))
                     .matcher(key);
@@ -133,7 +166,14 @@ class KeyRulesTest {
 
     @Test
     void a_text_that_is_no_rule_is_refused() {
-        for (String text : List.of("", "sess:*", "{customer}:{customer}", "{customer} fast", "{customer} strict x")) {
+        for (String text : List.of(
+                "",
+                "sess:*",
+                "{customer}:{customer}",
+                "{customer} fast",
+                "{customer} strict x",
+                "{customer} strict bounded",
+                "{customer} local hash")) {
             assertThrows(IllegalArgumentException.class, () -> KeyRule.parse(text), text);
         }
     }
