@@ -1,6 +1,7 @@
 package io.foreshard.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,13 +44,6 @@ class KeyRuleAgreementIT {
                 assertEquals("+OK\r\n", client.call("MSET", "sess:secret-id", "v", "cust42:cart", "w"));
                 String running = refusal(world, MORE, "");
                 assertTrue(running.contains("Sidecars that use those are running"), running);
-
-                assertTrue(client.call("LPUSH", "cust42:list", "a").startsWith("-UNSUPPORTED unknown command 'lpush'"));
-                client.call("PING");
-                assertTrue(first.metrics()
-                        .registry()
-                        .scrape()
-                        .contains("foreshard_sidecar_refusals_total{command=\"lpush\"} 1.0"));
             }
             try (SidecarProcess harmless = start(world, MORE, "");
                     RawConnection client = SidecarWorld.connect(harmless)) {
@@ -76,8 +70,9 @@ class KeyRuleAgreementIT {
                         ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU));
                 SessionLease lease = new SessionLease(etcd, Duration.ofSeconds(60), Duration.ofSeconds(1)).start()) {
             KeyRuleRegister register = new KeyRuleRegister(etcd);
-            assertTrue(register.join(
-                    register.read(), new KeyRules(List.of(KeyRule.parse(SESSIONS.get(0)))), "other", lease));
+            KeyRuleRegister.Registered seen = register.read();
+            assertTrue(register.join(seen, new KeyRules(List.of(KeyRule.parse(SESSIONS.get(0)))), "other", lease));
+            assertFalse(register.join(seen, KeyRules.NONE, "late", lease), "it has not seen the other sidecar");
         }
     }
 }

@@ -102,7 +102,7 @@ class RedisClientsIT {
                 output.contains("one two\n13\n13\nstring\n1\n100\n")
                         || output.contains("one two\n13\n13\nstring\n1\n99\n"),
                 output);
-        assertTrue(output.contains("UNSUPPORTED unknown command 'lpush'"), output);
+        assertTrue(output.contains("UNSUPPORTED lists are not supported"), output);
         assertTrue(output.contains("region:eu-west"), output);
     }
 

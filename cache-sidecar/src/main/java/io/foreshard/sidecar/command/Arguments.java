@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,6 +118,6 @@ final class Arguments {
         String word = text(1);
         String cut = word.length() > 128 ? word.substring(0, 128) : word;
         String name = command().toUpperCase(Locale.ROOT);
-        return new CommandException("ERR unknown subcommand '" + cut + "'. Try " + name + " HELP.");
+        return new CommandException(Reply.Failure.UNKNOWN_SUBCOMMAND + "'" + cut + "'. Try " + name + " HELP.");
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.sidecar.items.Listings;
+import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestParser;
 import java.time.InstantSource;
 import java.util.List;
@@ -58,7 +59,7 @@ public final class Commands {
             return command.name();
         }
         String name = lowerCaseName(request);
-        return MissingCommands.refusal(name).isPresent() ? name : UNKNOWN;
+        return MissingCommands.contains(name) ? name : UNKNOWN;
     }
 
     private static String lowerCaseName(byte[][] request) {
@@ -125,7 +126,8 @@ public final class Commands {
                     .append(cut(request[i], MAX_ECHOED - arguments.length()))
                     .append("' ");
         }
-        return "ERR unknown command '" + cut(request[0], MAX_ECHOED) + "', with args beginning with: " + arguments;
+        return Reply.Failure.UNKNOWN_COMMAND + "'" + cut(request[0], MAX_ECHOED) + "', with args beginning with: "
+                + arguments;
     }
 
     private static String cut(byte[] text, int length) {

@@ -4,21 +4,42 @@ import io.foreshard.sidecar.resp.Reply;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The commands of Redis 7.0 that applications use and the sidecar lacks, each with the reason. Their names are a bounded set, so metrics can count them. */
 final class MissingCommands {
+
+    /**
+     * Clients try these to learn what a server can do, and fall back to other commands if the error starts with "ERR unknown command". They get that error, as
+     * in earlier releases. No data is lost if it goes unnoticed.
+     */
+    private static final Set<String> PROBED = Set.of(
+            "cluster",
+            "debug",
+            "eval_ro",
+            "evalsha_ro",
+            "function",
+            "latency",
+            "memory",
+            "module",
+            "monitor",
+            "object",
+            "role",
+            "sentinel",
+            "sort_ro",
+            "wait");
 
     private static final Map<String, String> REFUSALS = new HashMap<>();
 
     static {
         add(
-                "lists are not supported",
-                "blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx sort sort_ro");
+                "lists are not supported; use a plain Redis for them and for queues",
+                "blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx sort");
         add(
-                "sets are not supported",
+                "sets are not supported; use a plain Redis for them and for queues",
                 "sadd scard sdiff sdiffstore sinter sintercard sinterstore sismember smembers smismember smove spop srandmember srem sscan sunion sunionstore");
         add(
-                "sorted sets are not supported",
+                "sorted sets are not supported; use a plain Redis for them and for queues",
                 "bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin"
                         + " zrandmember zrange zrangebylex zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange"
                         + " zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion zunionstore");
@@ -29,7 +50,7 @@ final class MissingCommands {
         add(
                 "only strings and hashes are supported",
                 "bitcount bitfield bitfield_ro bitop bitpos getbit setbit pfadd pfcount pfmerge"
-                        + " geoadd geodist geohash geopos georadius georadiusbymember geosearch geosearchstore");
+                        + " geoadd geodist geohash geopos georadius georadiusbymember geosearch geosearchstore georadius_ro georadiusbymember_ro");
         add(
                 "the data is spread over regions; list keys with SCAN and delete them with DEL",
                 "dbsize flushall flushdb randomkey swapdb");
@@ -38,18 +59,29 @@ final class MissingCommands {
                 "copy move msetnx renamenx");
         add(
                 "docs/redis-clients.md lists the commands of the sidecar",
-                "dump eval_ro evalsha_ro expiretime fcall fcall_ro function getrange hrandfield lcs pexpiretime restore setrange substr touch wait");
+                "dump expiretime fcall fcall_ro getrange hrandfield lcs migrate pexpiretime restore setrange substr touch");
     }
 
     private MissingCommands() {}
 
+    /** The refusal still contains the words of earlier releases, for programs that search for them. */
     private static void add(String why, String names) {
         for (String name : names.split(" ", -1)) {
-            REFUSALS.put(name, Reply.Failure.UNSUPPORTED + "unknown command '" + name + "': " + why);
+            REFUSALS.put(
+                    name, Reply.Failure.UNSUPPORTED + why + " (" + Reply.Failure.UNKNOWN_COMMAND + "'" + name + "')");
         }
     }
 
     /** @param name in lower case */
+    static boolean contains(String name) {
+        return REFUSALS.containsKey(name) || PROBED.contains(name);
+    }
+
+    /**
+     * Empty if the command gets Redis' error for an unknown one.
+     *
+     * @param name in lower case
+     */
     static Optional<String> refusal(String name) {
         return Optional.ofNullable(REFUSALS.get(name));
     }

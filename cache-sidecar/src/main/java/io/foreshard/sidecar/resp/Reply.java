@@ -6,6 +6,7 @@ import io.foreshard.core.store.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
+import java.util.Optional;
 
 /** One reply, written in the protocol version of its connection. Immutable. */
 public sealed interface Reply {
@@ -38,9 +39,23 @@ public sealed interface Reply {
         public static final String NO_SCRIPTS =
                 "NOPERM this user may not run scripts; grant that with sidecar.users.NAME.scripts: true";
 
-        /** Whether the sidecar refuses what Redis would do. */
+        public static final String UNKNOWN_COMMAND = "ERR unknown command ";
+        public static final String UNKNOWN_SUBCOMMAND = "ERR unknown subcommand ";
+
+        /** Whether the sidecar refuses what Redis would do, in its own words. */
         public boolean isRefusal() {
             return text.startsWith(UNSUPPORTED) || text.equals(NO_SCRIPTS);
+        }
+
+        /**
+         * What an operator should learn of this error, or empty if it is an ordinary one. An unknown command counts, since some Redis may know it. Its error
+         * quotes the request, which may hold secrets.
+         */
+        public Optional<String> refusal() {
+            if (text.startsWith(UNKNOWN_COMMAND)) {
+                return Optional.of("the sidecar has no such command");
+            }
+            return isRefusal() || text.startsWith(UNKNOWN_SUBCOMMAND) ? Optional.of(text) : Optional.empty();
         }
 
         @Override

@@ -81,8 +81,8 @@ final class Outbox {
             log.read(hit.copy(), hit.tier(), nanos);
         }
         log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
-        if (slot.reply instanceof Reply.Failure failure && failure.isRefusal()) {
-            log.refused(slot.command, failure.text());
+        if (slot.reply instanceof Reply.Failure failure) {
+            failure.refusal().ifPresent(refusal -> log.refused(slot.command, refusal));
         }
         put(slot, nowNanos);
     }
