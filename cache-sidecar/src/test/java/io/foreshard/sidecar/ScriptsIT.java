@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What scripts may not do, and what is left when they fail. {@code RedisParityIT} compares what they may do with Redis. */
+/** What scripts may not do, and what is left when they fail. {@code ScriptParityIT} compares what they may do with Redis. */
 class ScriptsIT {
 
     private static final String WRITE = "redis.call('set', KEYS[1], 'half') ";
@@ -50,24 +50,56 @@ class ScriptsIT {
         }
     }
 
-    @Test
-    void a_script_that_runs_or_allocates_without_end_gets_an_error() throws IOException {
-        for (String script : List.of(
-                "while true do end",
-                "while true do pcall(function() while true do end end) end",
-                "xpcall(function() while true do end end, function() while true do end end)",
-                "local s = 'x' while true do s = s .. s end",
-                "local t = {} while true do t[#t + 1] = ('x'):rep(100000 + #t) end",
-                "return ('x'):rep(2^30)",
-                "local s = ('x'):rep(2^20) local t = {} for i = 1, 2000 do t[i] = s end return table.concat(t)",
-                "local s = ('x'):rep(2^20) local t = {} for i = 1, 2000 do t[i] = s end return t",
-                "local s = ('x'):rep(2^16) return (s:gsub('.', s))",
-                "local t = {} t[1] = t return t",
-                "return ('a'):rep(200):find(('a*'):rep(20) .. 'b')",
-                "table.insert({}, -2^31 + 1, 1)")) {
-            assertFailsWithoutEffect("UNSUPPORTED the script exceeded its limit", script);
+    /** On a slow machine any script can reach the limit of time first. */
+    private static void assertExceeds(String limit, String script) throws IOException {
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            String reply = client.call("EVAL", WRITE + script, "1", "c:k");
+            assertTrue(
+                    reply.matches("-UNSUPPORTED the script exceeded its limit of (" + limit + "|time), .*\r\n"),
+                    script + ": " + reply);
+            assertEquals(":0\r\n", client.call("EXISTS", "c:k"), script);
         }
-        assertFailsWithoutEffect("", "local function f() return 1 + f() end return f()");
+    }
+
+    @Test
+    void a_script_that_runs_without_end_gets_an_error() throws IOException {
+        assertExceeds("instructions", "for i = 1, 1100000 do end");
+        assertExceeds("instructions", "while true do pcall(function() while true do end end) end");
+        assertExceeds("instructions", "xpcall(function() while true do end end, function() while true do end end)");
+        assertExceeds("instructions", "table.insert({}, -2^21, 1)");
+        assertFailsWithoutEffect("-ERR stack overflow", "local function f() return 1 + f() end return f()");
+    }
+
+    @Test
+    void a_script_with_few_slow_instructions_gets_an_error() throws IOException {
+        assertExceeds("time", "local s = ('x'):rep(2^20) while true do s:upper() end");
+        assertExceeds("time", "return ('a'):rep(200):find(('a*'):rep(20) .. 'b')");
+    }
+
+    @Test
+    void a_script_that_allocates_without_end_gets_an_error() throws IOException {
+        assertExceeds("memory", "local s, t = ('x'):rep(2^20), {} for i = 1, 100 do t[i] = s .. i end");
+        assertExceeds("memory", "local s = 'x' while true do s = s .. s end");
+        assertExceeds("memory", "local s, t = ('x'):rep(2^20), {} for i = 1, 100 do t[i] = s end return t");
+        assertExceeds("memory", "local t = {} t[1] = t return t");
+    }
+
+    /** The name of the function in the error shows that the memory was never taken. */
+    @Test
+    void a_function_that_would_allocate_too_much_does_not_start() throws IOException {
+        String many = "local s, t = ('x'):rep(2^20), {} for i = 1, 100 do t[i] = s end ";
+        assertExceeds("memory in string.rep", many + "return #s:rep(100)");
+        assertExceeds("memory in string.gsub", many + "return #('x'):rep(100):gsub('.', s)");
+        assertExceeds("memory in string.format", many + "return #('%s'):rep(100):format(unpack(t))");
+        assertExceeds("memory in table.concat", many + "return #table.concat(t)");
+        assertExceeds("memory in a command", many + "return redis.call('hmget', KEYS[1], unpack(t))");
+    }
+
+    @Test
+    void a_script_that_replaces_library_functions_keeps_its_limits() throws IOException {
+        String replaced = "local s = ('x'):rep(2^20) math.abs = function() return 0 end math.max = math.abs ";
+        assertExceeds("memory in string.rep", replaced + "return #s:rep(100)");
+        assertExceeds("instructions", replaced + "table.insert({}, -2^21, 1)");
     }
 
     @Test
@@ -115,8 +147,9 @@ class ScriptsIT {
         }
         assertFailsWithoutEffect(
                 "UNSUPPORTED a script may use only one key", "redis.pcall('set', 'c:other', 1) return 1");
-        assertFailsWithoutEffect("UNSUPPORTED unknown command 'publish'", "redis.pcall('publish', 'a', 'b') return 1");
+        assertFailsWithoutEffect("UNSUPPORTED messages and streams", "redis.pcall('publish', 'a', 'b') return 1");
         assertFailsWithoutEffect("UNSUPPORTED 'select' cannot be called", "redis.call('select', 1)");
+        assertFailsWithoutEffect("-UNSUPPORTED scripts cannot use the library 'cjson'", "return cjson.encode(1)");
         assertFailsWithoutEffect("mine", "error('mine')");
         try (RawConnection client = new RawConnection(sidecar.port())) {
             assertTrue(

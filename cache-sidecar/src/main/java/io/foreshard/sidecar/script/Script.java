@@ -169,9 +169,9 @@ public final class Script {
                 : exceeded(error);
     }
 
-    private static Outcome exceeded(String limit) {
-        return failed(new Reply.Failure(
-                Reply.Failure.UNSUPPORTED + "the script exceeded its limit of " + limit + ", and nothing was done"));
+    private Outcome exceeded(String limit) {
+        return failed(new Reply.Failure(Reply.Failure.UNSUPPORTED + "the script exceeded its limit of " + limit
+                + ", and nothing was done; script: " + sha1));
     }
 
     private static Outcome failed(Reply error) {

@@ -1,6 +1,8 @@
 -- Runs one script of a client. The script sees only the globals that are listed here, so it reaches neither Java nor files nor the network.
 -- Returns true and the script's result, or false, an error and the line at which it was raised. A limit is an error without a line.
 local script, keys, arguments, command, sha1, is_overdue, max_instructions, max_bytes = ...
+-- The script can replace the functions of string, table and math, so the checks use only these copies.
+local max, abs = math.max, math.abs
 local sethook, getinfo, gcinfo, select, type, error, pcall = debug.sethook, debug.getinfo, gcinfo, select, type, error, pcall
 local format, rep, gsub, find, match, gmatch = string.format, string.rep, string.gsub, string.find, string.match, string.gmatch
 local concat, sort, insert, remove = table.concat, table.sort, table.insert, table.remove
@@ -13,11 +15,11 @@ local function stop(limit)
     error(exceeded, 0)
 end
 
-local function reserve(bytes)
+local function reserve(bytes, caller)
     if gcinfo() * 1024 + bytes > max_bytes then
         collectgarbage()
         if is_overdue() then stop('time') end
-        if gcinfo() * 1024 + bytes > max_bytes then stop('memory') end
+        if gcinfo() * 1024 + bytes > max_bytes then stop(caller and 'memory in ' .. caller or 'memory') end
     end
 end
 
@@ -78,26 +80,26 @@ function string.gsub(text, pattern, replacement, limit)
     elseif type(replacement) == 'function' then
         return gsub(text, pattern, function(...) return (replacement(...)) end, limit)
     end
-    reserve((length(text) + 1) * (length(replacement) + 1))
+    reserve((length(text) + 1) * (length(replacement) + 1), 'string.gsub')
     return gsub(text, pattern, replacement, limit)
 end
 
 function string.rep(text, times)
-    reserve(math.max(1, length(text)) * math.abs(tonumber(times) or 0))
+    reserve(max(1, length(text)) * abs(tonumber(times) or 0), 'string.rep')
     return rep(text, times)
 end
 
 function string.format(...)
     local parts, bytes = {...}, 0
     for i = 1, select('#', ...) do bytes = bytes + length(parts[i]) end
-    reserve(bytes)
+    reserve(bytes, 'string.format')
     return format(...)
 end
 
 function table.concat(list, separator, from, to)
     local bytes = 0
     for i = from or 1, to or #list do bytes = bytes + length(rawget(list, i)) + length(separator or '') end
-    reserve(bytes)
+    reserve(bytes, 'table.concat')
     return concat(list, separator, from, to)
 end
 
@@ -109,7 +111,7 @@ function table.sort(list, before)
 end
 
 local function check_shift(list, position)
-    if #list > MAX_SHIFTED or math.abs(tonumber(position) or 0) > MAX_SHIFTED then stop('instructions') end
+    if #list > MAX_SHIFTED or abs(tonumber(position) or 0) > MAX_SHIFTED then stop('instructions') end
 end
 
 function table.insert(list, ...)
@@ -132,7 +134,7 @@ local function redis_pcall(...)
         if type(request[i]) ~= 'string' then return {err = 'ERR Lua redis lib command arguments must be strings or integers'} end
         bytes = bytes + #request[i]
     end
-    reserve(bytes)
+    reserve(bytes, 'a command')
     if is_overdue() then stop('time') end
     return command(request)()
 end
@@ -175,8 +177,12 @@ local globals = {
         end)(pcall(body))
     end,
 }
+local missing_libraries = {bit = true, cjson = true, cmsgpack = true, struct = true}
 setfenv(script, setmetatable(globals, {
-    __index = function(_, name) error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2) end,
+    __index = function(_, name)
+        if missing_libraries[name] then error({err = "UNSUPPORTED scripts cannot use the library '" .. name .. "';"}) end
+        error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+    end,
     __newindex = function() error('Attempt to modify a readonly table', 2) end,
 }))
 
@@ -201,4 +207,6 @@ sethook()
 if exceeded then return false, exceeded end
 if succeeded then return true, result end
 if type(result) == 'table' and type(rawget(result, 'err')) == 'string' then return false, rawget(result, 'err'), line end
+-- An error that arises in this file, such as a stack overflow in the hook, starts with a position that means nothing to the client.
+if type(result) == 'string' then result = gsub(result, '^%[string "[^"]*"%]:%d+: ', '') end
 return false, 'ERR ' .. ((type(result) == 'string' or type(result) == 'number') and result or 'unknown error'), line
