@@ -152,6 +152,5 @@ class ScanIT {
         assertEquals("-ERR invalid cursor\r\n", client.call("SCAN", "x", "MATCH", "c:*"));
         assertEquals("-ERR syntax error\r\n", client.call("SCAN", "0", "MATCH"));
         assertEquals("-ERR syntax error\r\n", client.call("SCAN", "0", "COUNT", "0", "MATCH", "c:*"));
-        assertTrue(client.call("SCAN", "0", "MATCH", "c:*", "TYPE", "hash").startsWith("-UNSUPPORTED SCAN with TYPE"));
     }
 }

@@ -44,6 +44,7 @@ class TransactionsIT {
                 RawConnection other = new RawConnection(batching.port())) {
             assertTrue(last(one, "MULTI", "SET c:a 1", "SET c:b 1", "EXEC")
                     .matches("-EXECABORT .*sidecar.multiAsBatch.*\r\n"));
+            assertTrue(last(one, "MULTI", "GET c:a", "GET c:b", "EXEC").contains("sidecar.multiAsBatch"));
             for (String second :
                     List.of("GET c:b", "SET c:b 1 NX", "GETDEL c:b", "LPUSH c:a 1", "SELECT 1", "RENAME c:a c:b")) {
                 assertTrue(

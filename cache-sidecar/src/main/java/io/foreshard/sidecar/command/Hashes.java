@@ -66,7 +66,11 @@ final class Hashes {
     /** A hash is read as a whole, so its first page is its last, as for a small hash in Redis. */
     static Plan hscan(Arguments arguments) throws CommandException {
         long unused = Scans.cursor(arguments.text(2));
-        KeyPattern pattern = Scans.options(arguments, 3).pattern();
+        Scans.Options options = Scans.options(arguments, 3);
+        if (options.type().isPresent()) {
+            throw new CommandException(Arguments.SYNTAX);
+        }
+        KeyPattern pattern = options.pattern();
         return reading((same, fields) -> {
                     List<Reply> found = fields.entrySet().stream()
                             .filter(field -> pattern.matches(field.getKey()))

@@ -80,7 +80,7 @@ final class Reads {
         return one(arguments, (copy, now) -> new Reply.Simple(typeName(copy.valueAt(now))));
     }
 
-    private static String typeName(@Nullable ItemValue value) {
+    static String typeName(@Nullable ItemValue value) {
         return value == null ? "none" : value.type().name().toLowerCase(Locale.ROOT);
     }
 }

@@ -77,16 +77,20 @@ final class Scans {
         return new Plan.Inquiry(() -> {
             List<ItemId> known = kept.asMap().remove(place);
             return (known == null ? listing.get() : CompletableFuture.completedFuture(known))
-                    .thenApply(all -> page(all, place, options.count()));
+                    .thenApply(all -> page(all, place, options.count()))
+                    .thenCompose(page -> reply(page, options.type()));
         });
     }
 
     /** What follows the cursor of SCAN or HSCAN. */
-    record Options(KeyPattern pattern, int count) {}
+    record Options(KeyPattern pattern, int count, Optional<String> type) {}
+
+    private record Page(long cursor, List<ItemId> items) {}
 
     static Options options(Arguments arguments, int start) throws CommandException {
         KeyPattern pattern = KeyPattern.ALL;
         int count = MIN;
+        Optional<String> type = Optional.empty();
         for (int i = start; i < arguments.count(); i += 2) {
             if (i + 1 == arguments.count()) {
                 throw new CommandException(Arguments.SYNTAX);
@@ -94,12 +98,11 @@ final class Scans {
             switch (arguments.word(i)) {
                 case "match" -> pattern = KeyPattern.of(arguments.bytes(i + 1));
                 case "count" -> count = count(arguments.integer(i + 1));
-                case "type" ->
-                    throw CommandException.unsupported("SCAN with TYPE is not supported; ask TYPE for each key");
+                case "type" -> type = Optional.of(arguments.word(i + 1));
                 default -> throw new CommandException(Arguments.SYNTAX);
             }
         }
-        return new Options(pattern, count);
+        return new Options(pattern, count, type);
     }
 
     /** Lists the items whose keys match and may be seen by the user, in the order of their positions. */
@@ -144,7 +147,7 @@ final class Scans {
      * Keys of the same hash stay together, so a page may be longer by them. What the user may not see counts for nothing, so that
      * no cursor depends on it.
      */
-    private Reply page(List<ItemId> all, Place place, int count) {
+    private Page page(List<ItemId> all, Place place, int count) {
         List<ItemId> rest =
                 all.stream().filter(item -> position(item) > place.after()).toList();
         int end = Math.min(count, rest.size());
@@ -152,11 +155,20 @@ final class Scans {
             end++;
         }
         if (end == rest.size()) {
-            return reply(0, rest);
+            return new Page(0, rest);
         }
         long next = position(rest.get(end - 1));
         kept.put(place.next(next), all);
-        return reply(next, rest.subList(0, end));
+        return new Page(next, rest.subList(0, end));
+    }
+
+    /** As in Redis, the type filters a page after it was chosen, so a page may be empty before the last one. */
+    private CompletableFuture<Reply> reply(Page page, Optional<String> type) {
+        if (type.isEmpty()) {
+            return CompletableFuture.completedFuture(reply(page.cursor(), page.items()));
+        }
+        return listings.holding(page.items(), value -> Reads.typeName(value).equals(type.get()))
+                .thenApply(found -> reply(page.cursor(), List.copyOf(found)));
     }
 
     private static Reply reply(long cursor, List<ItemId> page) {

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands between MULTI and EXEC. On one key they are atomic, whatever they are. On several keys they can only be a {@link Batch}. Many clients send a
+ * The commands between MULTI and EXEC. On one key they are atomic, whatever they are. On several keys they can only be reads or a {@link Batch}. Many clients send a
  * whole transaction without waiting, so a refused command makes EXEC do nothing. Belongs to the connection's event loop.
  */
 final class Transaction {
@@ -26,10 +26,11 @@ final class Transaction {
     private final List<Plan> plans = new ArrayList<>();
     private final Set<Key> keys = new HashSet<>();
     private boolean fitsBatch = true;
+    private boolean onlyReads = true;
     private long bytes;
     private @Nullable Reply aborted;
 
-    /** @param asBatch whether it may write several keys */
+    /** @param asBatch whether it may use several keys */
     Transaction(Optional<Watch> watch, boolean asBatch) {
         this.watch = watch;
         this.asBatch = asBatch;
@@ -63,6 +64,7 @@ final class Transaction {
         plans.add(plan);
         keys.addAll(plan.keys());
         fitsBatch &= Batch.accepts(plan);
+        onlyReads &= plan instanceof Plan.Read || plan instanceof Plan.Answer;
         if (keys.size() > 1) {
             requireBatch();
         }
@@ -85,9 +87,9 @@ final class Transaction {
         if (watch.isPresent()) {
             throw CommandException.unsupported(Transactions.ONE_WATCHED_KEY);
         }
-        if (!fitsBatch) {
+        if (!fitsBatch && !onlyReads) {
             throw CommandException.unsupported(
-                    "a transaction over several keys may contain only unconditional writes, because keys may live in different regions");
+                    "a transaction over several keys may contain either reads or unconditional writes, because keys may live in different regions");
         }
         if (!asBatch) {
             throw CommandException.unsupported(
@@ -117,9 +119,27 @@ final class Transaction {
             return new Plan.Answer(Replies.array(plans, plan -> ((Plan.Answer) plan).reply()));
         }
         if (keys.size() > 1) {
-            return new Plan.Steps(List.copyOf(keys), new Batch(plans)::run, bytes);
+            return onlyReads ? readAll() : new Plan.Steps(List.copyOf(keys), new Batch(plans)::run, bytes);
         }
         return new Plan.Update(keys.iterator().next(), this::runOn, bytes);
+    }
+
+    /** One read of all keys, as MGET does it. */
+    private Plan readAll() {
+        List<Key> all = plans.stream().flatMap(plan -> plan.keys().stream()).toList();
+        return new Plan.Read(all, (copies, nowMillis) -> {
+            List<Reply> replies = new ArrayList<>();
+            int from = 0;
+            for (Plan plan : plans) {
+                int to = from + plan.keys().size();
+                replies.add(
+                        plan instanceof Plan.Read read
+                                ? read.answer().of(copies.subList(from, to), nowMillis)
+                                : ((Plan.Answer) plan).reply());
+                from = to;
+            }
+            return new Reply.Array(replies);
+        });
     }
 
     private Reply runOn(Draft draft) {

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
@@ -93,17 +94,24 @@ public final class Listings implements AutoCloseable {
                     Set<ItemId> doubtful = new TreeSet<>();
                     parts.forEach(part -> part.join()
                             .forEach(listed -> (isCertain.test(listed) ? found : doubtful).add(listed.item())));
-                    return addExisting(
+                    return addHolding(
                             doubtful.stream()
                                     .filter(item -> !found.contains(item))
                                     .map(Key::of)
                                     .toList(),
                             0,
+                            value -> true,
                             found);
                 });
     }
 
-    private CompletableFuture<Set<ItemId>> addExisting(List<Key> doubtful, int from, Set<ItemId> found) {
+    /** Those of the items that hold such a value. Each is read at its home. */
+    public CompletableFuture<Set<ItemId>> holding(List<ItemId> items, Predicate<ItemValue> wanted) {
+        return addHolding(items.stream().map(Key::of).toList(), 0, wanted, new TreeSet<>());
+    }
+
+    private CompletableFuture<Set<ItemId>> addHolding(
+            List<Key> doubtful, int from, Predicate<ItemValue> wanted, Set<ItemId> found) {
         if (from >= doubtful.size()) {
             return CompletableFuture.completedFuture(found);
         }
@@ -113,9 +121,9 @@ public final class Listings implements AutoCloseable {
                 .thenCompose(done -> {
                     reads.stream()
                             .map(CompletableFuture::join)
-                            .filter(copy -> copy.value() != null)
+                            .filter(copy -> copy.value() != null && wanted.test(copy.value()))
                             .forEach(copy -> found.add(copy.key().item()));
-                    return addExisting(doubtful, from + READS_AT_ONCE, found);
+                    return addHolding(doubtful, from + READS_AT_ONCE, wanted, found);
                 });
     }
 
