@@ -80,6 +80,11 @@ final class SidecarWorld implements AutoCloseable {
     final RedisServer usCache;
 
     SidecarWorld() {
+        this(List.of(EU_1));
+    }
+
+    /** @param ruled the partitions over which the default rule spreads the customers */
+    SidecarWorld(List<PartitionId> ruled) {
         folder = opened(TemporaryFolder.create("sidecar-it"));
         makeReadable();
         etcd = opened(EtcdServer.start(folder.resolve("etcd")));
@@ -90,7 +95,7 @@ final class SidecarWorld implements AutoCloseable {
         usCache = opened(RedisServer.start(folder.resolve("us-cache"), RedisOptions.cache(32L << 20)));
         ForeshardConfiguration configuration = configuration();
         createTopics(configuration);
-        rule = initializeRule(configuration);
+        rule = initializeRule(configuration, ruled);
         Map<String, Object> client = Map.copyOf(configuration.kafka().clientProperties(EU));
         producer = opened(new KafkaProducer<>(
                 ProducerSettings.reliable(client), new ByteArraySerializer(), new ByteArraySerializer()));
@@ -111,11 +116,11 @@ final class SidecarWorld implements AutoCloseable {
     }
 
     /** The first call of etcd's client takes seconds, on a busy machine more than its timeout. */
-    private static DefaultRule initializeRule(ForeshardConfiguration configuration) {
+    private static DefaultRule initializeRule(ForeshardConfiguration configuration, List<PartitionId> ruled) {
         try (EtcdClient client = EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), EU))) {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return new ShardMap(client).initializeRule(List.of(EU_1));
+                    return new ShardMap(client).initializeRule(ruled);
                 } catch (ControlPlaneException e) {
                     if (attempt == 10) {
                         throw e;
