@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,13 +84,24 @@ final class ConfigurationReader {
 
     private void read(Option option, List<String> path) {
         List<String> text = elements(option, path);
-        if (text == null && option.type().equals(ValueType.SECRET)) {
+        if (isLostPasswordOfUser(path)) {
+            warnings.add("Nobody can log in as " + path.get(2) + ", because the variable for " + name(path)
+                    + " is empty. To admit everybody, write an empty password in the file.");
+            values.put(path, new Secret(UUID.randomUUID().toString()));
+        } else if (text == null && option.type().equals(ValueType.SECRET)) {
             readSecretFile(path);
         } else if (text == null && option.required()) {
             violations.add(new Violation(name(path), "", option.type().expected(), "Set it: " + option.description()));
         } else if (text != null) {
             parse(option, path, text);
         }
+    }
+
+    /** A secret that a deployment failed to provide arrives as an empty variable, and must not open the sidecar to everybody. */
+    private boolean isLostPasswordOfUser(List<String> path) {
+        return path.size() == 4
+                && path.equals(List.of("sidecar", "users", path.get(2), "password"))
+                && "".equals(environment.get(Option.environmentVariable(path)));
     }
 
     /** The elements as text: from the environment, else the file, else the default; null if there are none. */
@@ -142,6 +154,10 @@ final class ConfigurationReader {
         return true;
     }
 
+    private static Optional<String> firstUnparsable(Option option, List<String> elements) {
+        return elements.stream().filter(element -> !isParsable(option, element)).findFirst();
+    }
+
     private static boolean isParsable(Option option, String text) {
         try {
             Object unused = option.type().parse(SettingRecords.elements(option, text));
@@ -163,7 +179,8 @@ final class ConfigurationReader {
         try {
             value = option.type().parse(text);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-            violations.add(new Violation(name(path), shown, option.type().expected(), remedy(option, path)));
+            String wrong = option.type().list() ? firstUnparsable(option, text).orElse(shown) : shown;
+            violations.add(new Violation(name(path), wrong, option.type().expected(), remedy(option, path)));
             return;
         }
         if (!option.admits(value)) {

@@ -234,6 +234,17 @@ final class CrossChecks {
             if (!isGiven("sidecar", "users", name, "password")) {
                 add(path, "", "a password", "Set it or " + path + "File.");
             }
+            boolean isOpen = values.<Secret>find("sidecar", "users", name, "password")
+                    .filter(password -> password.value().isEmpty())
+                    .isPresent();
+            if (isOpen
+                    && values.<Boolean>find("sidecar", "users", name, "scripts").orElse(false)) {
+                add(
+                        path,
+                        Violation.EMPTY,
+                        "a password, since this user may run scripts",
+                        "Set it or " + path + "File.");
+            }
         }
     }
 

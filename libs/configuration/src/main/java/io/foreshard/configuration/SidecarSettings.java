@@ -27,7 +27,7 @@ public record SidecarSettings(
         @Setting(
                 value = "",
                 text =
-                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and reads are strict unless the word bounded follows")
+                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and the words bounded, local or hash may follow a pattern")
         List<KeyRule> keyRules,
 
         @Setting(
@@ -38,7 +38,8 @@ public record SidecarSettings(
 
         @Setting(
                 value = "false",
-                text = "Accepts MULTI with unconditional writes to several keys, which is atomic per key only")
+                text =
+                        "Accepts MULTI with either reads or unconditional writes of several keys, which is atomic per key only")
         boolean multiAsBatch,
 
         @Setting(

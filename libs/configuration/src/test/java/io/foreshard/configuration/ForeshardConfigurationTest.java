@@ -2,6 +2,7 @@ package io.foreshard.configuration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -257,6 +258,33 @@ class ForeshardConfigurationTest {
         assertEquals(
                 List.of("sidecar.users.alice.password is empty, so ANY CLIENT CAN LOG IN as alice. Set a password."),
                 document.warnings(Map.of()));
+    }
+
+    @Test
+    void an_empty_variable_locks_a_user_of_the_sidecar() {
+        ConfigurationDocument document = small().set("sidecar.users.alice.password", new Secret("wonder"));
+        Map<String, String> environment = Map.of("FORESHARD_SIDECAR_USERS_ALICE_PASSWORD", "");
+        Secret password = user(document.toConfiguration(environment), "alice").password();
+        assertNotEquals(new Secret(""), password);
+        assertNotEquals(
+                password, user(document.toConfiguration(environment), "alice").password());
+        assertTrue(document.warnings(environment).toString().contains("Nobody can log in as alice"));
+    }
+
+    @Test
+    void a_user_with_an_empty_password_cannot_have_the_right_to_scripts() {
+        ConfigurationDocument document =
+                small().set("sidecar.users.alice.password", new Secret("")).set("sidecar.users.alice.scripts", true);
+        Exception refusal = assertThrows(RuntimeException.class, () -> document.toConfiguration(Map.of()));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("since this user may run scripts"));
+    }
+
+    @Test
+    void the_error_for_a_list_shows_the_element_that_is_wrong() {
+        Map<String, String> environment = Map.of("FORESHARD_SIDECAR_KEY_RULES", "good:{customer},bad:{user}");
+        String message = String.valueOf(assertThrows(RuntimeException.class, () -> small().toConfiguration(environment))
+                .getMessage());
+        assertTrue(message.contains("bad:{user}") && !message.contains("good:"), message);
     }
 
     @Test
