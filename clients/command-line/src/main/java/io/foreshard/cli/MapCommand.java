@@ -24,6 +24,9 @@ final class MapCommand extends CommandGroup {
     @Command(name = "get", mixinStandardHelpOptions = true, description = "The home of one item.")
     void get(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER:ITEM") String item) {
         try (EtcdClient client = deployment.etcd()) {
+            KeyNotes.of(deployment.configuration())
+                    .about(ItemId.parse(item))
+                    .ifPresent(spec.commandLine().getErr()::println);
             Located located = new ShardMap(client).locate(ItemId.parse(item));
             print(item, located.home(), "\tby " + located.level());
         }

@@ -58,6 +58,7 @@ final class MigrateCommand extends RequestCommand {
     @Override
     int run(EtcdClient client) {
         ItemId id = item.contains(":") ? ItemId.parse(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
+        KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
         PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
         return id.itemId().equals(ItemId.WHOLE_CUSTOMER)
                 ? migrateCustomer(client, id, target)
