@@ -1,4 +1,5 @@
 """Django's sessions and cache, redis-py's lock and the rate limiter "limits" in two regions: django_app.py PORT PORT"""
+import os
 import sys
 import threading
 
@@ -64,15 +65,22 @@ def cache():
 def count_under_lock(url):
     client = redis.Redis.from_url(url)
     for _ in range(10):
-        with client.lock("python-lock", timeout=300):
+        with client.lock("python-lock"):
             client.set("python-count", int(client.get("python-count")) + 1)
 
 
+def end_program(failure):
+    """A thread that fails may keep the lock, for which the other one would wait for ever."""
+    threading.__excepthook__(failure)
+    os._exit(1)
+
+
 def lock():
+    threading.excepthook = end_program
     client = redis.Redis.from_url(US)
     client.set("python-count", 0)
-    threads = [threading.Thread(target=count_under_lock, args=[url]) for url in (US, EU)]
-    with client.lock("python-lock", timeout=300):
+    threads = [threading.Thread(target=count_under_lock, args=[url], daemon=True) for url in (US, EU)]
+    with client.lock("python-lock"):
         move()
         for thread in threads:
             thread.start()

@@ -28,8 +28,7 @@ async function sessions() {
 }
 
 async function lock(clients) {
-    // The defaults of ten seconds could run out on a busy machine.
-    const mutexOn = (client) => new Mutex(client, 'order-7', { lockTimeout: 300_000, acquireTimeout: 300_000 });
+    const mutexOn = (client) => new Mutex(client, 'order-7');
     const first = mutexOn(clients[0]);
     await clients[0].set('node-count', 0);
     await first.acquire();

@@ -4,11 +4,9 @@ require "active_support/all"
 require "action_dispatch"
 require "rack/mock"
 
-# Rails gives up after a second and hides errors. A test on a busy machine must do neither.
-US, EU = ARGV.map do |port|
-  ActiveSupport::Cache.lookup_store(:redis_cache_store, url: "redis://127.0.0.1:#{port}", timeout: 60, connect_timeout: 60, read_timeout: 60, write_timeout: 60,
-                                                        error_handler: ->(exception:, **) { raise exception })
-end
+# Rails only logs the errors of its cache, so the program ends as soon as one is logged.
+ActiveSupport::Cache::Store.logger = Logger.new($stdout, level: :error, formatter: ->(*, message) { abort message })
+US, EU = ARGV.map { |port| ActiveSupport::Cache.lookup_store(:redis_cache_store, url: "redis://127.0.0.1:#{port}") }
 
 def move
   puts "move"

@@ -12,9 +12,14 @@ import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.StoreKind;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.sync.RedisCommands;
 import jakarta.servlet.http.Cookie;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,20 +29,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.springframework.cache.Cache;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /**
  * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/redis-clients.md. Each runs in both regions while its
  * items move. The programs in other languages are in {@code src/test/resources/frameworks}; they print "move" to wait for a move of all their items.
+ *
+ * <p>The libraries and the sidecar keep their default time limits, of which Rails' single second is the shortest. An overloaded machine can exceed any of them,
+ * so a scenario that ends for that reason, and for no other, is reported and starts again.
  */
 class FrameworksIT {
 
@@ -45,12 +54,19 @@ class FrameworksIT {
     private static final Region EU = new Region("eu-west");
     private static final Path PROGRAMS = Path.of("target", "frameworks");
 
+    private static final int ATTEMPTS = 5;
+
+    /** The errors of the sidecar, Rails and redis-semaphore when a time limit has passed. */
+    private static final Pattern TOO_SLOW = Pattern.compile(
+            "TRYAGAIN|OVERLOADED|UNKNOWN whether|UNAVAILABLE the home|Redis::TimeoutError|Acquire mutex .* timeout|Lost mutex");
+
     private static TemporaryFolder folder;
     private static LocalStack stack;
     private static Mover mover;
 
     @BeforeAll
-    static void start() throws Exception {
+    static void start() throws Throwable {
+        installPrograms();
         folder = TemporaryFolder.create("frameworks-it");
         String rules = documentedRules();
         stack = LocalStack.start(
@@ -64,19 +80,68 @@ class FrameworksIT {
                             "sidecar.keyRules", rules,
                             "sidecar.multiAsBatch", "true",
                             "controlGroup.share", "0",
-                            "executor.cooldown", "10s",
-                            // Libraries do not repeat a command, so on a busy machine it must wait for a slow move.
-                            "sidecar.freezeWaitBound", "50s",
-                            "sidecar.requestTimeout", "50s",
-                            "shardMap.operationRetryWindow", "5m"));
+                            "executor.cooldown", "10s"));
                 }),
                 Progress.SILENT);
         mover = new Mover(stack.configuration());
+        repeatIfTooSlow(FrameworksIT::warmUp);
+    }
+
+    /** npm installs the versions of the lock file, and does nothing if they are there. */
+    private static void installPrograms() throws IOException, InterruptedException {
         Files.createDirectories(PROGRAMS);
         try (Stream<Path> files = Files.list(Path.of("src", "test", "resources", "frameworks"))) {
             for (Path file : files.toList()) {
                 Files.copy(file, PROGRAMS.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
+        }
+        Process npm = start("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts");
+        String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, npm.waitFor(), output);
+    }
+
+    /** The first write, script and move of a JVM load classes and open connections, which takes seconds on a small machine. */
+    private static void warmUp() throws InterruptedException {
+        for (int round = 0; round < 2; round++) {
+            for (Region region : List.of(US, EU)) {
+                withClient(region, client -> {
+                    client.set("warm-" + region, "up");
+                    client.eval("return redis.call('incr', KEYS[1])", ScriptOutputType.INTEGER, "warm:count");
+                    client.keys("warm*");
+                });
+            }
+            mover.awaitMoves();
+        }
+    }
+
+    private static void withClient(Region region, Consumer<RedisCommands<String, String>> work) {
+        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + stack.sidecarPort(region))) {
+            work.accept(client.connect().sync());
+        }
+    }
+
+    private static void repeatIfTooSlow(Executable scenario) throws Throwable {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                withClient(US, FrameworksIT::deleteAll);
+                scenario.execute();
+                return;
+            } catch (AssertionError | Exception failure) {
+                StringWriter trace = new StringWriter();
+                failure.printStackTrace(new PrintWriter(trace));
+                if (attempt == ATTEMPTS || !TOO_SLOW.matcher(trace.toString()).find()) {
+                    throw failure;
+                }
+                System.out.println("attempt " + attempt + " exceeded a time limit: " + failure);
+            }
+        }
+    }
+
+    /** Only keys that hold a value are moved, so those of earlier scenarios do not slow the next one. Laravel uses the second database too. */
+    private static void deleteAll(RedisCommands<String, String> client) {
+        for (int database = 0; database < 2; database++) {
+            client.select(database);
+            client.keys("*").forEach(client::del);
         }
     }
 
@@ -95,32 +160,24 @@ class FrameworksIT {
         folder.close();
     }
 
-    @BeforeEach
-    void forgetEarlierItems() {
-        mover.ignoreExisting();
-    }
-
     /** Debian's packages are installed for Debian's own interpreters, which need not be the first on the PATH. */
     @Test
-    void django_with_a_lock_and_a_rate_limiter() throws Exception {
+    void django_with_a_lock_and_a_rate_limiter() throws Throwable {
         run("/usr/bin/python3", "django_app.py");
     }
 
     @Test
-    void laravel() throws Exception {
+    void laravel() throws Throwable {
         run("/usr/bin/php", "laravel_app.php");
     }
 
     @Test
-    void rails() throws Exception {
+    void rails() throws Throwable {
         run("/usr/bin/ruby", "rails_app.rb");
     }
 
     @Test
-    void connect_redis_with_a_lock_and_a_rate_limiter() throws Exception {
-        Process npm = start("npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts");
-        String output = new String(npm.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, npm.waitFor(), output);
+    void connect_redis_with_a_lock_and_a_rate_limiter() throws Throwable {
         run("node", "node_app.mjs");
     }
 
@@ -131,7 +188,11 @@ class FrameworksIT {
                 .start();
     }
 
-    private static void run(String interpreter, String program) throws IOException, InterruptedException {
+    private static void run(String interpreter, String program) throws Throwable {
+        repeatIfTooSlow(() -> runOnce(interpreter, program));
+    }
+
+    private static void runOnce(String interpreter, String program) throws IOException, InterruptedException {
         Process process = start(
                 interpreter, program, Integer.toString(stack.sidecarPort(US)), Integer.toString(stack.sidecarPort(EU)));
         List<String> output = new ArrayList<>();
@@ -152,7 +213,11 @@ class FrameworksIT {
     }
 
     @Test
-    void spring_session_with_security_and_spring_cache() throws Exception {
+    void spring_session_with_security_and_spring_cache() throws Throwable {
+        repeatIfTooSlow(FrameworksIT::runSpring);
+    }
+
+    private static void runSpring() throws Exception {
         try (SpringApplication us = new SpringApplication(stack.sidecarPort(US));
                 SpringApplication eu = new SpringApplication(stack.sidecarPort(EU))) {
             MockHttpServletResponse form = us.send("GET", "/login", Map.of());

@@ -9,6 +9,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.ControlPlaneException;
@@ -37,7 +38,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Moves every item that is written after its start back and forth between the partitions, until it is closed. */
+/** Moves every item that holds a value back and forth between the partitions, until it is closed. */
 final class Mover implements AutoCloseable {
 
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -50,7 +51,6 @@ final class Mover implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final ScheduledFuture<?> moving;
-    private volatile Set<ItemId> ignored = Set.of();
 
     Mover(ForeshardConfiguration configuration) {
         Region region = configuration.controlPlaneRegions().get(0);
@@ -62,11 +62,6 @@ final class Mover implements AutoCloseable {
         this.producer = new KafkaProducer<>(
                 ProducerSettings.reliable(kafka), new ByteArraySerializer(), new ByteArraySerializer());
         this.moving = thread.scheduleWithFixedDelay(this::requestAll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    /** Leaves the items that exist now alone, so that they do not slow the next test. */
-    void ignoreExisting() {
-        ignored = stored();
     }
 
     /** Returns when each item that is there now has changed its home, and requires that there is one. */
@@ -86,15 +81,12 @@ final class Mover implements AutoCloseable {
     }
 
     private Set<ItemId> items() {
-        return stored().stream().filter(item -> !ignored.contains(item)).collect(Collectors.toSet());
-    }
-
-    private Set<ItemId> stored() {
         return configuration.partitions().keySet().stream()
                 .flatMap(id -> Objects.requireNonNull(stores.byPartition().get(id))
                         .listAll(PartitionStore.ItemPage.START, PartitionStore.MAX_PAGE)
                         .items()
                         .stream())
+                .filter(listed -> listed.role() != Role.RELEASED)
                 .map(PartitionStore.Listed::item)
                 .collect(Collectors.toSet());
     }
