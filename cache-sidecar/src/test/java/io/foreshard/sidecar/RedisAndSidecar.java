@@ -7,18 +7,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A real Redis 7.0 and a sidecar, which the tests of one class share and compare. */
-final class RedisAndSidecar implements BeforeAllCallback, AfterAllCallback {
+final class RedisAndSidecar implements AfterAllCallback {
 
-    private TemporaryFolder folder;
-    private RedisServer redis;
-    private ModelSidecar sidecar;
+    private final TemporaryFolder folder;
+    private final RedisServer redis;
+    private final ModelSidecar sidecar;
 
-    @Override
-    public void beforeAll(ExtensionContext context) {
+    RedisAndSidecar() {
         folder = TemporaryFolder.create("parity");
         redis = RedisServer.start(
                 folder.resolve("redis"), RedisOptions.cache(64L << 20).with("databases", "16"));
