@@ -1,6 +1,7 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRules;
@@ -36,20 +37,25 @@ final class KeyRuleAgreement {
     /** The lease of a sidecar that was killed outlives it by some seconds. */
     private static final Duration PATIENCE_WITH_SIDECARS = Duration.ofSeconds(8);
 
+    private static final Duration PATIENCE_WITH_STORES = Duration.ofMinutes(1);
+
     private final KeyRules own;
     private final ForeshardConfiguration configuration;
     private final KeyRuleRegister register;
     private final Collection<? extends PartitionStore> stores;
+    private final DefaultRule rule;
     private volatile boolean agreed = true;
 
     KeyRuleAgreement(
             ForeshardConfiguration configuration,
             KeyRuleRegister register,
-            Collection<? extends PartitionStore> stores) {
+            Collection<? extends PartitionStore> stores,
+            DefaultRule rule) {
         this.own = new KeyRules(configuration.sidecar().keyRules());
         this.configuration = configuration;
         this.register = register;
         this.stores = stores;
+        this.rule = rule;
     }
 
     /** False while etcd holds other rules, which happens if they were changed while this sidecar could not reach it. */
@@ -83,7 +89,7 @@ final class KeyRuleAgreement {
         resources.add(register.watch(this::compare));
     }
 
-    private boolean tryToJoin(String sidecar, SessionLease lease, boolean patient) {
+    private boolean tryToJoin(String sidecar, SessionLease lease, boolean patient) throws InterruptedException {
         KeyRuleRegister.Registered seen = register.read();
         if (!seen.rules().equals(own)) {
             Set<String> running = register.sidecars();
@@ -110,7 +116,7 @@ final class KeyRuleAgreement {
         return lease.isHeld() && register.join(seen, own, sidecar, lease);
     }
 
-    private Optional<String> hiddenKeys(KeyRules before) {
+    private Optional<String> hiddenKeys(KeyRules before) throws InterruptedException {
         if (configuration.sidecar().abandonKeysFor().equals(own.fingerprint())) {
             return Optional.empty();
         }
@@ -118,6 +124,7 @@ final class KeyRuleAgreement {
         List<String> examples = new ArrayList<>();
         for (PartitionStore store : stores) {
             try {
+                awaitAnswer(store);
                 findHidden(store, before, examples);
             } catch (StoreException e) {
                 return Optional.of("Partition '" + store.id()
@@ -129,6 +136,22 @@ final class KeyRuleAgreement {
                 : Optional.of("The change may hide stored keys, such as " + examples
                         + ". Restore the rules, or delete those keys first, or give them up with sidecar.abandonKeysFor: "
                         + own.fingerprint());
+    }
+
+    /** The first contact of a new process can time out on a busy machine, which is no reason to refuse the start. */
+    private void awaitAnswer(PartitionStore store) throws InterruptedException {
+        long patienceUntil = System.nanoTime() + PATIENCE_WITH_STORES.toNanos();
+        while (true) {
+            try {
+                store.initialize(rule);
+                return;
+            } catch (StoreException e) {
+                if (System.nanoTime() - patienceUntil > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            }
+        }
     }
 
     private void findHidden(PartitionStore store, KeyRules before, List<String> examples) {

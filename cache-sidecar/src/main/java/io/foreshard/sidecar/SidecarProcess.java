@@ -165,7 +165,11 @@ final class SidecarProcess implements Service {
         boolean etcdAnswers = awaitRule();
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         FirstContact.initialize(stores.values(), map.rule().orElseThrow(), FIRST_CONTACT);
-        keyRules = new KeyRuleAgreement(configuration, new KeyRuleRegister(etcd), stores.values());
+        keyRules = new KeyRuleAgreement(
+                configuration,
+                new KeyRuleRegister(etcd),
+                stores.values(),
+                map.rule().orElseThrow());
         agreeOnKeyRules(lease, etcdAnswers);
         Watermarks watermarks = new Watermarks(
                 stores.keySet(),
