@@ -60,6 +60,13 @@ public interface AsyncPartitionStore extends PartitionStore {
         return Optional.empty();
     }
 
+    ItemErasure itemErasure();
+
+    /** Empty if this kind of store cannot hold tables. */
+    default Optional<RowErasure> rowErasure() {
+        return Optional.empty();
+    }
+
     /** The refusal of a copy that only tables can take. */
     default Optional<CommandOutcome> refusalOfRows(StoreCommand command) {
         return command.carried()

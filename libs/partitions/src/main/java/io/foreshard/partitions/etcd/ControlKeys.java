@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -264,6 +265,14 @@ public final class ControlKeys {
 
     private void put(String name, ByteSequence value) {
         client.change("set " + prefix + name, List.of(), Ops.put(prefix + name, value));
+    }
+
+    /** The keys of what is set for the items of one customer. */
+    List<String> keysOf(String customerId) {
+        return Stream.of(PAUSE_ITEM, HOLD, CANCEL)
+                .flatMap(kind -> client.list(prefix + kind + customerId + ":").stream())
+                .map(stored -> Keys.text(stored.getKey()))
+                .toList();
     }
 
     private void delete(String name) {

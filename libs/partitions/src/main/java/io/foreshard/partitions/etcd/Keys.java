@@ -70,6 +70,14 @@ record Keys(String prefix) {
         return customerMoves() + customerId;
     }
 
+    String erasures() {
+        return prefix + "/erasure/";
+    }
+
+    String erasure(String customerId) {
+        return erasures() + customerId;
+    }
+
     String ruleHandovers() {
         return prefix + "/rule-handover/";
     }

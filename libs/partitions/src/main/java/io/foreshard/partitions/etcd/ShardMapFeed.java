@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Every change of the whole shard map from a revision on, for its elected publisher. After a compaction, or from revision 0,
- * all entries are delivered as they are, then the changes since. Entries are never removed from the map, so such a listing
- * leaves nothing stale behind. A reader that is slow makes the feed go back to etcd, not its queue grow. For one thread;
+ * all entries are delivered as they are, then the changes since. Only an erasure removes entries from the map, and it clears the topic
+ * itself, so such a listing leaves nothing stale behind. A reader that is slow makes the feed go back to etcd, not its queue grow. For one thread;
  * {@link #poll} blocks.
  */
 public final class ShardMapFeed implements AutoCloseable {

@@ -57,7 +57,10 @@ final class PostgresCustomers {
             WHERE i.customer = k.customer AND i.item = k.item
                 AND ((i.role = 'INHERIT' AND i.version > 0) OR (i.role = 'FROZEN' AND i.inherited))""";
 
-    private static final String DISOWN = LOCK_ITEMS + """
+    /** The lock of the customer makes an erasure wait, which would otherwise miss the records that this statement adds. */
+    private static final String DISOWN = """
+            SELECT pg_advisory_xact_lock(l) FROM unnest(?::bigint[]) AS l
+            UNION ALL SELECT pg_advisory_xact_lock_shared(l) FROM unnest(?::bigint[]) AS l;
             INSERT INTO foreshard.item AS i (customer, item, role)
             SELECT k.customer, k.item, 'RELEASED' FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item)
             WHERE NOT EXISTS (SELECT FROM foreshard.customer_owner c WHERE c.customer = k.customer AND c.epoch >= ?)
@@ -121,6 +124,7 @@ final class PostgresCustomers {
     static int disown(Connection connection, List<ItemId> items, Home next) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(DISOWN)) {
             Parameters set = locking(statement, items);
+            set.numbers(items.stream().map(ItemId::customerId).distinct().toList(), ItemKeys::customerLock);
             set.items(items, item -> item);
             set.add(next.epoch());
             return changedRows(statement);

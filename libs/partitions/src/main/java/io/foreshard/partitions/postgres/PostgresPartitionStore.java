@@ -17,7 +17,9 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.etcd.Located;
@@ -276,6 +278,16 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Optional<TableCustomers> tables() {
         return Optional.of(rows.customers());
+    }
+
+    @Override
+    public ItemErasure itemErasure() {
+        return new PostgresErasure(options, pool);
+    }
+
+    @Override
+    public Optional<RowErasure> rowErasure() {
+        return Optional.of(rows.erasure());
     }
 
     @Override

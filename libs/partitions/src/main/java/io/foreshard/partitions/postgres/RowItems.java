@@ -6,6 +6,7 @@ import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreCommand;
+import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.TableCustomers;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,6 +27,8 @@ public interface RowItems extends AutoCloseable {
     ItemPage listAll(DefaultRule rule, String cursor, int limit);
 
     TableCustomers customers();
+
+    RowErasure erasure();
 
     @Override
     void close();

@@ -1,10 +1,12 @@
 package io.foreshard.partitions.redis;
 
+import com.google.common.collect.Iterables;
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.StoreException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import redis.clients.jedis.RedisClient;
@@ -51,6 +53,25 @@ public final class CachedCopies {
                 cursor = page.getCursor();
             } while (found.size() < limit && !cursor.equals(ScanParams.SCAN_POINTER_START));
             return found;
+        } catch (JedisException e) {
+            throw CacheCheck.unusable(cache, from, e);
+        }
+    }
+
+    /**
+     * Deletes all entries of a customer, and returns how many there were. A fill that is under way then misses its token, and stores nothing.
+     *
+     * @throws StoreException if the cache cannot be used
+     */
+    public static long erase(CacheConfiguration cache, Region from, String customerId) {
+        ScanParams ofCustomer = RedisErasure.matching(PREFIX + RedisErasure.literal(customerId) + ":*");
+        try (RedisClient client = CacheCheck.connect(cache, from)) {
+            long erased = 0;
+            Set<String> keys = RedisErasure.scan(cursor -> client.scan(cursor, ofCustomer));
+            for (List<String> page : Iterables.partition(keys, KEYS_PER_PAGE)) {
+                erased += client.del(page.toArray(String[]::new));
+            }
+            return erased;
         } catch (JedisException e) {
             throw CacheCheck.unusable(cache, from, e);
         }

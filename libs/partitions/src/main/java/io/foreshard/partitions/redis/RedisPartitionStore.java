@@ -18,6 +18,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
@@ -391,6 +392,11 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return new Size(
                 Long.parseLong(counters.getOrDefault("items", "0")),
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
+    }
+
+    @Override
+    public ItemErasure itemErasure() {
+        return new RedisErasure(options, connections);
     }
 
     @Override

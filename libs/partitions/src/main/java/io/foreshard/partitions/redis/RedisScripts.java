@@ -26,6 +26,8 @@ enum RedisScripts {
     NOTE_HOMES("note_homes"),
     CHANGES("changes"),
     ERASE_EXPIRED("erase_expired"),
+    SET_HOME("set_home"),
+    ERASE_ITEMS("erase_items"),
     TRIM("trim");
 
     private final String source;

@@ -13,6 +13,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.postgres.PostgresFailures;
@@ -113,6 +114,11 @@ public final class TableGroupStore implements RowItems {
     @Override
     public TableCustomers customers() {
         return customers;
+    }
+
+    @Override
+    public RowErasure erasure() {
+        return new GroupErasure(options, pool);
     }
 
     @Override
