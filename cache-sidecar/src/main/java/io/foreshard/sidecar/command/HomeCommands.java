@@ -4,6 +4,8 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.partitions.etcd.Erasures;
+import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
@@ -97,6 +99,9 @@ public final class HomeCommands {
     }
 
     private Map<String, Object> describe(Home home) {
+        if (home.partition().equals(Erasures.CLOSED)) {
+            throw HomeException.beingErased();
+        }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("partition", home.partition().name());
         fields.put("epoch", home.epoch());

@@ -35,6 +35,11 @@ public final class HomeException extends RuntimeException {
         return new HomeException(Routing.Reason.BROKEN, "ERR " + why);
     }
 
+    /** For a question about the home of a customer who has none at present. */
+    public static HomeException beingErased() {
+        return new HomeException(Routing.Reason.MOVING, "TRYAGAIN the customer is being erased");
+    }
+
     public Routing.Reason reason() {
         return reason;
     }

@@ -10,6 +10,7 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.etcd.Erasures;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -158,7 +159,11 @@ public final class Homes implements AutoCloseable {
     }
 
     private void noSuchPartition(HomeRequest<?> request) {
-        giveUp(request, Routing.Reason.BROKEN, "its partition is not in the sidecar's configuration");
+        if (request.home().partition().equals(Erasures.CLOSED)) {
+            onRefusal(request, new Refusal.AskMap());
+        } else {
+            giveUp(request, Routing.Reason.BROKEN, "its partition is not in the sidecar's configuration");
+        }
     }
 
     private void take(HomeRequest<?> request, Routing.Step step) {
