@@ -78,8 +78,12 @@ public final class Outbox implements AutoCloseable {
         return properties;
     }
 
-    /** Completes when Kafka has it; fails if it never will. */
-    public CompletableFuture<Void> send(Topic topic, byte[] key, byte[] value) {
+    /**
+     * Completes when Kafka has it; fails if it never will.
+     *
+     * @param value null for a tombstone
+     */
+    public CompletableFuture<Void> send(Topic topic, byte[] key, byte @Nullable [] value) {
         CompletableFuture<Void> sent = new CompletableFuture<>();
         if (closing || !queue.offer(new Letter(new ProducerRecord<>(kafka.name(topic), key, value), sent))) {
             failed.incrementAndGet();

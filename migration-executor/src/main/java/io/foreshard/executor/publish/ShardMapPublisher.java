@@ -5,6 +5,7 @@ import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMapFeed;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -79,12 +80,18 @@ public final class ShardMapPublisher {
         }
     }
 
+    /** The jobs act on the record of a removal. The tombstone after it lets Kafka forget the key, which names an erased customer's item. */
+    private CompletableFuture<?> send(ShardMapChange change) {
+        byte[] key = RecordKeys.of(change);
+        CompletableFuture<?> sent = outbox.send(Topic.SHARD_MAP, key, codec.encode(change));
+        boolean isRemoval = change.getScope() != MapScope.RULE && change.getPartition() == null;
+        return isRemoval ? CompletableFuture.allOf(sent, outbox.send(Topic.SHARD_MAP, key, null)) : sent;
+    }
+
     private void send(List<io.foreshard.partitions.etcd.ShardMapChange> changes)
             throws InterruptedException, TimeoutException {
-        CompletableFuture<?>[] sent = changes.stream()
-                .map(ShardMapRecords::of)
-                .map(change -> outbox.send(Topic.SHARD_MAP, RecordKeys.of(change), codec.encode(change)))
-                .toArray(CompletableFuture[]::new);
+        CompletableFuture<?>[] sent =
+                changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {
             Object unused = CompletableFuture.allOf(sent).get(SEND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
