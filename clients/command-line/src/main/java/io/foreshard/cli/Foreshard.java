@@ -1,5 +1,6 @@
 package io.foreshard.cli;
 
+import io.foreshard.cli.erase.EraseCommand;
 import io.foreshard.cli.policy.PolicyCommand;
 import io.foreshard.cli.tables.AdoptCommand;
 import io.foreshard.cli.tables.TablesCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Command;
             ReverseCommand.class,
             RetryCommand.class,
             CancelCommand.class,
+            EraseCommand.class,
             ControlCommands.Hold.class,
             ControlCommands.Pause.class,
             ControlCommands.Resume.class,

@@ -10,6 +10,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
+import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.VisibleText;
@@ -60,6 +61,9 @@ final class MigrateCommand extends RequestCommand {
         ItemId id = item.contains(":") ? ItemId.parse(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
         KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
         PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
+        if (new Erasures(client).unfinished().containsKey(id.customerId())) {
+            throw new CommandFailure("customer " + id.customerId() + " is being erased; see foreshard status");
+        }
         return id.itemId().equals(ItemId.WHOLE_CUSTOMER)
                 ? migrateCustomer(client, id, target)
                 : migrate(client, id, target);

@@ -6,6 +6,7 @@ import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
+import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.partitions.etcd.Located;
 import io.foreshard.partitions.etcd.MapEntry;
 import io.foreshard.partitions.etcd.MigrationRecords;
@@ -61,6 +62,9 @@ final class CustomerSurvey {
         Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
         Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();
+        if (new Erasures(servers.etcd()).unfinished().containsKey(customer)) {
+            warnings.add("The customer is being erased, and is refused until a run of foreshard erase ends.");
+        }
         Set<String> stored = storedItems();
         Optional<Map<ReportingJob, CustomerReport>> answers =
                 ofJobs.await(why -> warn("The jobs cannot be asked", why));

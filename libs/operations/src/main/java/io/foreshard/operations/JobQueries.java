@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeout how long it waits for the answers
  */
-record JobQueries(Servers servers, Duration timeout) {
+public record JobQueries(Servers servers, Duration timeout) {
 
     static final List<ReportingJob> JOBS = List.of(ReportingJob.ANALYZER, ReportingJob.PLANNER);
 
@@ -29,11 +29,20 @@ record JobQueries(Servers servers, Duration timeout) {
 
     /** Returns the reports of the jobs that have answered in time. */
     Map<ReportingJob, CustomerReport> ask(String customer, @Nullable String item) {
+        return send(QueryKind.EXPLAIN, customer, item);
+    }
+
+    /** Has both jobs forget the customer, and returns the reports of those that have answered in time. The others do it when they read the query. */
+    public Map<ReportingJob, CustomerReport> erase(String customer) {
+        return send(QueryKind.ERASE, customer, null);
+    }
+
+    private Map<ReportingJob, CustomerReport> send(QueryKind kind, String customer, @Nullable String item) {
         return servers.read(Topic.CUSTOMER_REPORTS, reports -> {
             reports.seekToEnd();
             CustomerQuery query = CustomerQuery.newBuilder()
                     .setId(UUID.randomUUID().toString())
-                    .setKind(QueryKind.EXPLAIN)
+                    .setKind(kind)
                     .setCustomerId(customer)
                     .setItemId(item)
                     .setTimestamp(System.currentTimeMillis())

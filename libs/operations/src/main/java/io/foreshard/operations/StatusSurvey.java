@@ -6,6 +6,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.operations.Status.Kind;
 import io.foreshard.operations.Status.Part;
+import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.partitions.etcd.KeyRuleRegister;
 import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.schemas.DeadLetter;
@@ -37,12 +38,16 @@ record StatusSurvey(
     /** A dead letter causes a warning for this long. */
     private static final Duration DEAD_LETTER_PERIOD = Duration.ofHours(1);
 
+    /** An erasure that began longer ago has most likely been interrupted. */
+    private static final Duration MAX_ERASURE_TIME = Duration.ofMinutes(5);
+
     Status take() {
         Answer<List<Part>> ofJobs = Answer.ask(threads, jobs);
         Answer<LiveMoves> ofMoves = Answer.ask(threads, moves);
         Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
         Answer<Controls> controls = Answer.ask(threads, () -> Controls.read(servers, Instant.now()));
         Answer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
+        Answer<List<Part>> erasures = Answer.ask(threads, this::erasures);
 
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
@@ -51,6 +56,7 @@ record StatusSurvey(
         parts.add(deadLetters.get());
         Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
         live.map(StatusSurvey::judge).ifPresent(parts::add);
+        erasures.await(why -> {}).ifPresent(parts::addAll);
 
         // The rows of etcd and Kafka say why controls or the ledger cannot be read.
         Health health = Collections.max(parts.stream().map(Part::health).toList());
@@ -166,6 +172,19 @@ record StatusSurvey(
                     count + " in the last hour, the latest from " + letter.getTopic() + ": " + letter.getDetail()
                             + "; see: foreshard tail dead-letters --since 1h");
         });
+    }
+
+    private List<Part> erasures() {
+        Instant now = Instant.now();
+        return new Erasures(servers.etcd())
+                .unfinished().entrySet().stream()
+                        .map(erasure -> new Part(
+                                Kind.MOVES,
+                                "erasure of " + erasure.getKey(),
+                                erasure.getValue().plus(MAX_ERASURE_TIME).isBefore(now) ? Health.WARNING : Health.OK,
+                                "began " + Words.time(erasure.getValue(), now)
+                                        + "; the customer is refused until a run of foreshard erase ends"))
+                        .toList();
     }
 
     private static Part judge(LiveMoves moves) {

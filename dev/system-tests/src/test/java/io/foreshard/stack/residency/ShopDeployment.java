@@ -68,6 +68,7 @@ final class ShopDeployment implements AutoCloseable {
             "us",
             opened(PortLease.take()).port());
     private final Map<String, String> partitions = new TreeMap<>();
+    private final Map<String, String> caches = new TreeMap<>();
     private final Map<String, String> capacities = new TreeMap<>();
     private final Map<String, ChildProcess> services = new LinkedHashMap<>();
     private final Path file = folder.resolve("foreshard.yaml");
@@ -118,6 +119,21 @@ final class ShopDeployment implements AutoCloseable {
         configure();
     }
 
+    /** Gives a region a cache, which its sidecar uses after the next restart. */
+    void addCache(String region) throws IOException {
+        RedisServer cache = opened(RedisServer.start(folder.resolve(region + "-cache"), RedisOptions.cache(32L << 20)));
+        caches.put(region, region + ": {host: 127.0.0.1, port: " + cache.port() + "}");
+        configure();
+    }
+
+    ForeshardConfiguration configuration() {
+        return ForeshardConfiguration.load(file);
+    }
+
+    RawSearch search() throws IOException, InterruptedException {
+        return RawSearch.of(configuration(), etcd.port());
+    }
+
     void limit(String name, String capacity) throws IOException {
         capacities.put(name, capacity);
         configure();
@@ -136,6 +152,7 @@ final class ShopDeployment implements AutoCloseable {
                 regions: [us, eu]
                 roundTrips: {us: {eu: 76ms}}
                 partitions: {%s}
+                caches: {%s}
                 tables: {shop: {key: id, tables: [public.accounts]}}
                 kafka:
                   bootstrapServers: ["%s"]
@@ -146,7 +163,13 @@ final class ShopDeployment implements AutoCloseable {
                 controlGroup: {share: 0}
                 executor: {port: 0, cooldown: 1h, leaseTimeToLive: 5s}
                 """.formatted(
-                        stores, kafka.bootstrapServers(), topicPrefix, etcd.port(), port("eu"), port("us")));
+                        stores,
+                        String.join(", ", caches.values()),
+                        kafka.bootstrapServers(),
+                        topicPrefix,
+                        etcd.port(),
+                        port("eu"),
+                        port("us")));
     }
 
     /** Starts the executor and the sidecars of these regions with the present configuration, after those that run have stopped. */
@@ -172,7 +195,13 @@ final class ShopDeployment implements AutoCloseable {
                         .contains("takes requests"));
     }
 
-    private void start(String name, String mainClass, String... arguments) {
+    /** The executor, the sidecar of a region, or a command that was started. */
+    ChildProcess process(String name) {
+        return requireNonNull(services.get(name), name);
+    }
+
+    /** Runs a program with the configuration in a process of its own. */
+    void start(String name, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 JavaProgram.path().toString(),
                 "-Xmx192m",
@@ -181,10 +210,9 @@ final class ShopDeployment implements AutoCloseable {
                 "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml",
                 "-cp",
                 JavaProgram.classPath(),
-                mainClass,
-                "--config",
-                file.toString()));
+                mainClass));
         command.addAll(List.of(arguments));
+        command.addAll(List.of("--config", file.toString()));
         Path log = folder.resolve(name + "-" + ++starts + ".log");
         services.put(name, opened(ChildProcess.start(ChildProcess.Spec.of(name, command, folder.path(), log))));
     }

@@ -1,0 +1,125 @@
+package io.foreshard.cli.erase;
+
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.OperationsJson;
+import io.foreshard.operations.Servers;
+import io.foreshard.partitions.erasure.ErasurePlan;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.runtime.VisibleText;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.apache.kafka.common.KafkaException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Asks, erases a customer, and prints the record. Only the record goes to the standard output. */
+@Command(
+        name = "erase",
+        description = {
+            "Erases a customer from all stores, table groups, caches, etcd and the jobs, and prints a record of what was"
+                    + " erased, what expires and what stays.",
+            "The customer is refused for some seconds, and is empty afterwards. If the command is interrupted, the"
+                    + " customer stays refused until you run it again."
+        },
+        footer = "%nExample: foreshard erase anna --yes --json > erasure.json")
+public final class EraseCommand extends DeploymentCommand {
+
+    private static final int MAX_TIMEOUT_SECONDS = 600;
+
+    @Parameters(paramLabel = "CUSTOMER", description = "The customer's id, which is no pattern")
+    private String customer = "";
+
+    @Option(names = "--yes", description = "Do not ask first")
+    private boolean yes;
+
+    @Option(names = "--json", description = "Print the record as JSON")
+    private boolean json;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for each of executors, sidecars and jobs; default: ${DEFAULT-VALUE}")
+    private long timeoutSeconds = 10;
+
+    @Override
+    protected int run() throws InterruptedException {
+        ItemId.violation(customer, ItemId.WHOLE_CUSTOMER).ifPresent(why -> {
+            throw wrongUse("CUSTOMER must be the id of one customer, without an item: " + VisibleText.of(why));
+        });
+        if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
+            throw wrongUse("--timeout " + timeoutSeconds + ": expected 1 to " + MAX_TIMEOUT_SECONDS);
+        }
+        try (Servers servers = new Servers(deployment.configuration(), deployment.region())) {
+            ErasureRun erasure = new ErasureRun(deployment, servers, customer, Duration.ofSeconds(timeoutSeconds));
+            if (!yes) {
+                confirm(plan(erasure));
+            }
+            // The question may have waited for long, so the plan is made again.
+            ErasureRecord record = perform(erasure, plan(erasure));
+            if (json) {
+                out().println(OperationsJson.text(record));
+            } else {
+                record.print(out());
+            }
+            return 0;
+        }
+    }
+
+    private static ErasurePlan plan(ErasureRun erasure) {
+        try {
+            return erasure.plan();
+        } catch (StoreException | ControlPlaneException | OperationException | KafkaException e) {
+            throw new CommandFailure("nothing was changed: " + e.getMessage(), e);
+        }
+    }
+
+    private static ErasureRecord perform(ErasureRun erasure, ErasurePlan plan) throws InterruptedException {
+        try {
+            return erasure.perform(plan);
+        } catch (StoreException | ControlPlaneException | OperationException | KafkaException | CommandFailure e) {
+            throw new CommandFailure(
+                    "the erasure has not ended: " + e.getMessage()
+                            + "\nThe customer may be refused until you run this command again.",
+                    e);
+        }
+    }
+
+    private void confirm(ErasurePlan plan) {
+        err().println(VisibleText.of(consequences(plan)));
+        err().print("Type the customer's id to continue: ");
+        err().flush();
+        String answer;
+        try {
+            answer = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
+        } catch (IOException e) {
+            throw new CommandFailure("nothing was changed: the answer cannot be read; --yes erases without asking", e);
+        }
+        if (!customer.equals(answer)) {
+            throw new CommandFailure(
+                    "nothing was changed: that was not the customer's id; --yes erases without asking");
+        }
+    }
+
+    private String consequences(ErasurePlan plan) {
+        if (!plan.isKnown()) {
+            return "No store knows a customer " + customer + ". This erases what caches and jobs have under that id.";
+        }
+        List<String> parts = new ArrayList<>();
+        plan.scope().items().ifPresent(home -> parts.add("all its keys"));
+        new TreeSet<>(plan.scope().groups().keySet())
+                .forEach(group -> parts.add("its rows in the table group " + group));
+        return "This erases customer " + customer + " in all regions, with " + String.join(" and ", parts)
+                + ". It cannot be undone.";
+    }
+}

@@ -1,0 +1,72 @@
+package io.foreshard.cli.erase;
+
+import io.foreshard.runtime.VisibleText;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an erasure has done, as the command prints it. Immutable.
+ *
+ * @param known whether a store or the shard map knew the customer
+ * @param interruptedRunAt when an earlier run began that did not end; what it had erased is not counted here
+ */
+public record ErasureRecord(
+        String customer,
+        boolean known,
+        Instant startedAt,
+        Instant finishedAt,
+        @Nullable Instant interruptedRunAt,
+        List<Erased> erased,
+        List<Expiring> expires,
+        List<Staying> stays) {
+
+    /** @param what a plural noun */
+    public record Erased(String place, String what, long count) {}
+
+    /**
+     * @param when in words
+     * @param by the latest time, if one is known
+     */
+    public record Expiring(
+            String place,
+            String what,
+            String when,
+            @Nullable Instant by) {}
+
+    public record Staying(String place, String what, String why) {}
+
+    void print(PrintWriter out) {
+        out.println("Customer " + VisibleText.of(customer) + " was erased between " + startedAt + " and " + finishedAt
+                + "." + (known ? "" : " No store knew that id."));
+        if (interruptedRunAt != null) {
+            out.println("This completes a run of " + interruptedRunAt + ", whose counts are not included.");
+        }
+        int width = Stream.of(
+                        erased.stream().map(Erased::place),
+                        expires.stream().map(Expiring::place),
+                        stays.stream().map(Staying::place))
+                .flatMap(places -> places)
+                .mapToInt(String::length)
+                .max()
+                .orElse(1);
+        String format = "  %-" + width + "s  %s%n";
+        out.printf("%nErased%n");
+        erased.stream().map(Erased::place).distinct().forEach(place -> out.printf(format, place, counts(place)));
+        out.printf("%nExpires%n");
+        expires.forEach(one -> out.printf(format, one.place(), VisibleText.of(one.what() + ": " + one.when())));
+        out.printf("%nStays%n");
+        stays.forEach(one -> out.printf(format, one.place(), VisibleText.of(one.what() + ": " + one.why())));
+    }
+
+    private String counts(String place) {
+        List<String> counts = erased.stream()
+                .filter(one -> one.place().equals(place) && one.count() > 0)
+                .map(one -> String.format(Locale.ROOT, "%s: %,d", one.what(), one.count()))
+                .toList();
+        return counts.isEmpty() ? "nothing was there" : String.join(", ", counts);
+    }
+}

@@ -1,0 +1,96 @@
+package io.foreshard.cli.erase;
+
+import io.foreshard.cli.Deployment;
+import io.foreshard.cli.policy.PolicyRecords;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.JobQueries;
+import io.foreshard.operations.Servers;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.erasure.CustomerErasure;
+import io.foreshard.partitions.erasure.ErasurePlan;
+import io.foreshard.partitions.redis.CachedCopies;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Takes the steps of an erasure on all servers, in the order that {@code docs/erasure.md} explains. For one thread; blocks. */
+final class ErasureRun {
+
+    private final Deployment deployment;
+    private final ForeshardConfiguration configuration;
+    private final Servers servers;
+    private final String customer;
+    private final Duration timeout;
+    private final ErasureTopics topics;
+    private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
+
+    /** @param timeout how long each step waits for other processes */
+    ErasureRun(Deployment deployment, Servers servers, String customer, Duration timeout) {
+        this.deployment = deployment;
+        this.configuration = deployment.configuration();
+        this.servers = servers;
+        this.customer = customer;
+        this.timeout = timeout;
+        this.topics = new ErasureTopics(deployment, servers.admin(), timeout);
+        configuration.partitions().keySet().forEach(id -> stores.put(id, servers.store(id)));
+    }
+
+    /**
+     * Asks every server, so that one that is down is found before the customer is closed.
+     *
+     * @throws StoreException if the erasure could not be completed as things are
+     */
+    ErasurePlan plan() {
+        configuration.caches().values().forEach(servers::askCache);
+        topics.requireAll();
+        return ErasurePlan.of(customer, servers.etcd(), stores);
+    }
+
+    ErasureRecord perform(ErasurePlan plan) throws InterruptedException {
+        RecordWriter record = new RecordWriter(configuration, plan, Instant.now());
+        record.policies(new PolicyRecords(deployment).read().byId().values());
+        var retention = topics.retention();
+
+        CustomerErasure erasure = CustomerErasure.begin(plan, servers.etcd(), stores, Instant.now());
+        erasure.awaitMoves(timeout);
+        erasure.closeStores();
+        CustomerErasure.Outcome outcome = erasure.eraseData();
+        long emptyAtNanos = System.nanoTime();
+        record.stores(outcome, Instant.now());
+        record.etcd(erasure.removeKeys());
+        record.changeLogs(outcome, trimChangeLogs(outcome));
+        if (plan.scope().items().isPresent()) {
+            // A sidecar repeats a write for this long, and the store no longer remembers having done it.
+            TimeUnit.NANOSECONDS.sleep(
+                    emptyAtNanos + configuration.sidecar().requestTimeout().toNanos() - System.nanoTime());
+        }
+        configuration
+                .caches()
+                .forEach((region, cache) ->
+                        record.cache(region, CachedCopies.erase(cache, deployment.region(), customer)));
+        record.shardMap(topics.clearShardMap(plan, erasure.revision()));
+        // Kafka has the query before the erasure ends, so a job gets it even if this process dies.
+        record.jobs(new JobQueries(servers, timeout).erase(customer));
+        erasure.openStores();
+        erasure.finish();
+        return record.finished(retention, Instant.now());
+    }
+
+    /** Sidecars drop their copies because of the erasure's entries, so a log is trimmed only when Kafka has them. Returns the partitions where it has. */
+    private Set<PartitionId> trimChangeLogs(CustomerErasure.Outcome outcome) {
+        Map<PartitionId, Long> lastChanges = new TreeMap<>();
+        outcome.items().forEach((id, erased) -> erased.lastChange().ifPresent(last -> lastChanges.put(id, last)));
+        Set<PartitionId> published = topics.awaitPublished(lastChanges);
+        lastChanges.forEach((id, last) -> {
+            if (published.contains(id)) {
+                servers.store(id).trim(last + 1);
+            }
+        });
+        return published;
+    }
+}
