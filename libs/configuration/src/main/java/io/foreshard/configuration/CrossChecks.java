@@ -165,20 +165,7 @@ final class CrossChecks {
             if (!group.matches("[a-z][a-z0-9_]{0,39}")) {
                 add("tables." + group, group, "lower-case letters, digits and underscores, at most 40", "Rename it.");
             }
-            for (GroupedTable table : tables) {
-                String parent = table.throughOrNull();
-                if (parent != null
-                        && tables.stream()
-                                .noneMatch(other -> other.name().equals(parent) && other.throughOrNull() == null)) {
-                    String expected = "a table of the group that holds the customer";
-                    String remedy =
-                            tables.stream().anyMatch(other -> other.name().equals(parent))
-                                    ? "through reaches one level only: give " + parent + " or " + table.name()
-                                            + " a column that holds the customer."
-                                    : "Add " + parent + " to the list.";
-                    add("tables." + group + ".tables", parent, expected, remedy);
-                }
-            }
+            checkParents(group, tables);
             for (String table :
                     values.<List<String>>find("tables", group, "stay").orElse(List.of())) {
                 if (!GroupedTable.isName(table)
@@ -186,6 +173,27 @@ final class CrossChecks {
                     String expected = "the name of a table that is not in the group";
                     add("tables." + group + ".stay", table, expected, "Correct it, or take it out of one list.");
                 }
+            }
+        }
+    }
+
+    /** Following {@code through} from any table has to end at one that holds the customer. */
+    private void checkParents(String group, List<GroupedTable> tables) {
+        String path = "tables." + group + ".tables";
+        Map<String, GroupedTable> byName = new HashMap<>();
+        tables.forEach(table -> byName.put(table.name(), table));
+        for (GroupedTable table : tables) {
+            String parent = table.throughOrNull();
+            if (parent != null && !byName.containsKey(parent)) {
+                add(path, parent, "a table of the group", "Add " + parent + " to the list.");
+            }
+            GroupedTable above = byName.get(parent);
+            for (int level = 0; above != null && level < tables.size(); level++) {
+                above = byName.get(above.throughOrNull());
+            }
+            if (above != null) {
+                String remedy = "Its parents form a circle: list one of them with the column that holds the customer.";
+                add(path, table.name(), "a table that leads to the customer", remedy);
             }
         }
     }

@@ -485,6 +485,18 @@ class ForeshardConfigurationTest {
     }
 
     @Test
+    void through_leads_over_several_levels_but_not_in_a_circle() {
+        String taxes = "{table=taxes, through=lines}";
+        ConfigurationDocument document = small().set("tables.shop.key", "customer_id")
+                .set("tables.shop.tables", List.of(taxes, "{table=lines, through=orders}", "orders"))
+                .set("tables.crm.key", "customer_id")
+                .set("tables.crm.tables", List.of("tickets", "{table=notes, through=notes}"));
+        ConfigurationException refusal =
+                assertThrows(ConfigurationException.class, () -> document.toConfiguration(Map.of()));
+        assertEquals(List.of("tables.crm.tables"), pathsOf(refusal));
+    }
+
+    @Test
     void rows_of_a_table_group_find_room_in_postgres_only() {
         Topology topology = small().set("partitions.eu-0.region", "eu-west")
                 .set("partitions.eu-0.kind", "redis")

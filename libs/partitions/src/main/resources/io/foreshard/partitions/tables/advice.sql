@@ -7,7 +7,7 @@ WITH member AS (
     SELECT f.*, c.id AS child, coalesce(pg_partition_root(f.confrelid), f.confrelid::regclass) AS parent, c.key, c.parent AS through
     FROM pg_constraint f JOIN member c ON c.id = coalesce(pg_partition_root(f.conrelid), f.conrelid::regclass) WHERE f.contype = 'f' AND f.conparentid = 0
 ), link AS (
-    SELECT * FROM reference WHERE parent = through AND cardinality(conkey) = 1
+    SELECT DISTINCT ON (conrelid) * FROM reference WHERE parent = through ORDER BY conrelid, cardinality(conkey)
 ), finding (severity, problem, remedy) AS (
     SELECT 'BLOCKS', format('table %s belongs to %s, and %s is no member of that role', id, relowner::regrole, current_user),
         format('run this with --user %s', relowner::regrole)
@@ -15,7 +15,7 @@ WITH member AS (
 UNION ALL
     SELECT 'WARNING', format('rows of %s without %s belong to no customer and stay; a customer whose rows they reference cannot move', k.id, a.attname),
         format('ALTER TABLE %s ALTER COLUMN %I SET NOT NULL;', k.id, a.attname)
-    FROM (SELECT id, key_number FROM member UNION ALL SELECT conrelid, conkey[1] FROM link) k (id, number)
+    FROM (SELECT id, key_number FROM member UNION ALL SELECT conrelid, unnest(conkey) FROM link) k (id, number)
     JOIN pg_attribute a ON a.attrelid = k.id AND a.attnum = k.number WHERE NOT a.attnotnull
 UNION ALL
     SELECT 'WARNING', format('%s references %s, which is not in the group: a customer moves only to where the referenced rows are the same', child, parent),

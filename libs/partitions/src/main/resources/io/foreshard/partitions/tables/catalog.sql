@@ -76,6 +76,43 @@ BEGIN
 END
 $$;
 
+CREATE OR REPLACE FUNCTION foreshard_tables.column_names(p_table oid, p_numbers smallint[]) RETURNS text[] LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    RETURN ARRAY(SELECT (SELECT attname::text FROM pg_attribute WHERE attrelid = p_table AND attnum = number) FROM unnest(p_numbers) number);
+END
+$$;
+
+-- The columns of a row, separated by commas. Without a row they are not qualified.
+CREATE OR REPLACE FUNCTION foreshard_tables.column_list(p_row text, p_columns text[]) RETURNS text LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN (SELECT string_agg(concat_ws('.', p_row, quote_ident(name)), ', ' ORDER BY place) FROM unnest(p_columns) WITH ORDINALITY c (name, place));
+END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.parent_of(m foreshard_tables.member) RETURNS foreshard_tables.member LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT p FROM foreshard_tables.member p WHERE p.table_group = m.table_group AND p.name = m.parent);
+END
+$$;
+
+-- A table, its parent and so on, up to the table that holds the customer.
+CREATE OR REPLACE FUNCTION foreshard_tables.lineage(m foreshard_tables.member) RETURNS SETOF foreshard_tables.member LANGUAGE plpgsql STABLE ROWS 3 AS $$
+BEGIN
+    WHILE m.name IS NOT NULL LOOP
+        RETURN NEXT m;
+        m := foreshard_tables.parent_of(m);
+    END LOOP;
+END
+$$;
+
+-- A condition that holds if p_parent is the parent row of p_row.
+CREATE OR REPLACE FUNCTION foreshard_tables.link_condition(m foreshard_tables.member, p_row text, p_parent text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT string_agg(format('%s.%I %s %s.%I', p_parent, above, foreshard_tables.equals(m.parent::regclass, above), p_row, own), ' AND ')
+        FROM unnest(m.link_columns, m.parent_columns) c (own, above));
+END
+$$;
+
 -- An expression for the customer of a row; it gives null for a table outside the group. No index serves it, so a plan cannot begin with it.
 CREATE OR REPLACE FUNCTION foreshard_tables.customer_of(p_group text, p_table text, p_row text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -87,24 +124,45 @@ BEGIN
     ELSIF m.parent IS NULL THEN
         RETURN format('(%s || '''')', foreshard_tables.key_text(p_row, m.name::regclass, m.key));
     END IF;
-    RETURN format('(SELECT %s FROM %s above WHERE above.%I %s %s.%I)', foreshard_tables.customer_of(p_group, m.parent, 'above'), m.parent,
-        m.parent_id, foreshard_tables.equals(m.parent::regclass, m.parent_id), p_row, m.reference);
+    RETURN format('(SELECT %s FROM %s above%s WHERE %s)', foreshard_tables.customer_of(p_group, m.parent, 'above' || m.position), m.parent, m.position,
+        foreshard_tables.link_condition(m, p_row, 'above' || m.position));
 END
 $$;
 
--- A condition for all rows of a customer in one table. It leaves the planner no join to choose: after a vacuum during a copy, statistics say that the
--- tables are empty, and it would compare each row with each parent. Rows are looked up by their parents, or without an index for that, parents in a hash.
+-- A condition for the rows of a table that descend from those rows t of the table p_top that meet p_condition. It leaves the planner no join to choose: after
+-- a vacuum during a copy, statistics say that the tables are empty, and it would compare each row with each parent. Rows are looked up by their parents, or
+-- without an index for that, parents in a hash. A key of several columns takes both: the index for its first column, and the hash for all of them.
 -- Its users turn sequential scans off, which would compare each row with the whole array.
+CREATE OR REPLACE FUNCTION foreshard_tables.descendants(m foreshard_tables.member, p_top text, p_condition text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_parents text;
+    v_indexed integer;
+    v_equals text;
+BEGIN
+    IF m.name = p_top THEN
+        RETURN p_condition;
+    END IF;
+    v_parents := format('FROM %s t WHERE %s', m.parent, foreshard_tables.descendants(foreshard_tables.parent_of(m), p_top, p_condition));
+    SELECT min(array_position(m.link_columns, a.attname::text COLLATE "default")) INTO v_indexed
+    FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
+    WHERE i.indrelid = m.name::regclass AND i.indisvalid AND i.indpred IS NULL;
+    v_equals := foreshard_tables.equals(m.parent::regclass, m.parent_columns[1]); -- obstacles.sql requires the same for all columns
+    RETURN concat_ws(' AND ',
+        CASE WHEN v_indexed IS NOT NULL
+            THEN format('%I %s ANY (ARRAY(SELECT %I %s))', m.link_columns[v_indexed], v_equals, m.parent_columns[v_indexed], v_parents) END,
+        CASE WHEN v_indexed IS NULL OR cardinality(m.link_columns) > 1
+            THEN format('((%s) %s ANY (SELECT %s %s)) IS TRUE', foreshard_tables.column_list(NULL, m.link_columns), v_equals,
+                foreshard_tables.column_list(NULL, m.parent_columns), v_parents) END);
+END
+$$;
+
+-- A condition for all rows of a customer in one table.
 CREATE OR REPLACE FUNCTION foreshard_tables.rows_condition(m foreshard_tables.member, p_customer text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF m.parent IS NULL THEN
         RETURN format(m.condition, p_customer);
     END IF;
-    PERFORM FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
-    WHERE i.indrelid = m.name::regclass AND a.attname = m.reference AND i.indisvalid AND i.indpred IS NULL;
-    RETURN format(CASE WHEN FOUND THEN '%I %s ANY (ARRAY(SELECT %I FROM %s WHERE %s))' ELSE '(%I %s ANY (SELECT %I FROM %s WHERE %s)) IS TRUE' END,
-        m.reference, foreshard_tables.equals(m.parent::regclass, m.parent_id), m.parent_id, m.parent,
-        (SELECT format(p.condition, p_customer) FROM foreshard_tables.member p WHERE p.table_group = m.table_group AND p.name = m.parent));
+    RETURN (SELECT foreshard_tables.descendants(m, top.name, format(top.condition, p_customer)) FROM foreshard_tables.lineage(m) top WHERE top.parent IS NULL);
 END
 $$;
 
@@ -140,7 +198,8 @@ BEGIN
     CROSS JOIN LATERAL (
         SELECT string_agg(format('%I', ca.attname), ', ' ORDER BY ca.attname) AS columns,
             string_agg(format('p.%I OPERATOR(%s.%s) c.%I', pa.attname, o.oprnamespace::regnamespace, o.oprname, ca.attname), ' AND ' ORDER BY ca.attname) AS matching,
-            bool_or(ca.attname = c.key AND pa.attname = p.key OR c.parent = p.name AND ca.attname = c.reference AND pa.attname = c.parent_id) AS same_owner
+            bool_or(ca.attname = c.key AND pa.attname = p.key) OR c.parent = p.name AND cardinality(c.link_columns)
+                = count(*) FILTER (WHERE pa.attname = c.parent_columns[array_position(c.link_columns, ca.attname::text COLLATE "default")]) AS same_owner
         FROM unnest(f.conkey, f.confkey, f.conpfeqop) k (child_number, parent_number, operator)
         JOIN pg_attribute ca ON ca.attrelid = f.conrelid AND ca.attnum = k.child_number
         JOIN pg_attribute pa ON pa.attrelid = f.confrelid AND pa.attnum = k.parent_number
@@ -154,7 +213,8 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.definition(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT jsonb_agg(fact) FROM (
-        SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key, 'its reference ' || m.reference || ' to ' || m.parent))
+        SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key,
+            'its reference ' || array_to_string(m.link_columns, ', ') || ' to ' || m.parent))
         FROM foreshard_tables.member m WHERE m.table_group = p_group
     UNION ALL
         SELECT format('table %s has the %scolumn %s %s', m.name, CASE WHEN c.place IS NULL THEN 'generated ' END, c.name, c.type)

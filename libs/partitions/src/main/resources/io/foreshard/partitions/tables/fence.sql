@@ -154,22 +154,34 @@ BEGIN
 END
 $$;
 
--- Locks a parent row and returns its customer as the only element of an array, or null if there is no such row.
-CREATE OR REPLACE FUNCTION foreshard_tables.renamed_parent(p_group text, p_table oid, p_id integer, p_key integer, p_value text) RETURNS text[]
+-- The values of a foreign key in such a row; the result is null if one of them is.
+CREATE OR REPLACE FUNCTION foreshard_tables.renamed_link(p_fired oid, p_link jsonb, p_row jsonb) RETURNS text[] LANGUAGE sql STABLE AS $$
+    SELECT array_agg(value ORDER BY place) FROM jsonb_array_elements_text(p_link -> 'columns') WITH ORDINALITY c (number, place),
+        foreshard_tables.renamed_value(p_fired, (p_link ->> 'table')::oid, number::integer, p_row) value
+    HAVING bool_and(value IS NOT NULL)
+$$;
+
+-- Locks the rows through which a row belongs to its customer, and returns the customer as the only element of an array, or null if one of them is missing.
+-- p_path has the table, its parent and so on, as numbered_path() writes them.
+CREATE OR REPLACE FUNCTION foreshard_tables.renamed_customer(p_group text, p_fired oid, p_path jsonb, p_row jsonb) RETURNS text[]
 LANGUAGE plpgsql STRICT AS $$
 DECLARE
-    v_query text := (
-        SELECT format('SELECT ARRAY[foreshard_tables.spelling($1, p.%I::text)] FROM %s p WHERE p.%I %s $2::%s FOR KEY SHARE',
-            k.attname, p_table::regclass, i.attname, foreshard_tables.equals(p_table, i.attname), format_type(i.atttypid, -1))
-        FROM pg_attribute i, pg_attribute k
-        WHERE i.attrelid = p_table AND i.attnum = p_id AND NOT i.attisdropped AND k.attrelid = p_table AND k.attnum = p_key AND NOT k.attisdropped);
-    v_customer text[];
+    v_values text[] := foreshard_tables.renamed_link(p_fired, p_path -> 0, p_row);
+    v_parent oid := p_path -> 1 ->> 'table';
+    v_query text;
 BEGIN
+    IF v_parent IS NULL OR v_values IS NULL THEN
+        RETURN ARRAY[foreshard_tables.spelling(p_group, v_values[1])];
+    END IF;
+    SELECT format('SELECT to_jsonb(p.*) FROM %s p WHERE %s FOR KEY SHARE', v_parent::regclass,
+        string_agg(format('p.%I %s $1[%s]::%s', a.attname, foreshard_tables.equals(v_parent, a.attname), c.place, format_type(a.atttypid, -1)), ' AND '))
+    INTO v_query FROM jsonb_array_elements_text(p_path -> 0 -> 'parent_columns') WITH ORDINALITY c (number, place)
+    JOIN pg_attribute a ON a.attrelid = v_parent AND a.attnum = c.number::integer AND NOT a.attisdropped HAVING count(*) = cardinality(v_values);
     IF v_query IS NULL THEN
         RAISE undefined_table USING MESSAGE = format('a parent table of the group %s has changed: run foreshard tables install', p_group);
     END IF;
-    EXECUTE v_query INTO v_customer USING p_group, p_value;
-    RETURN v_customer;
+    EXECUTE v_query INTO p_row USING v_values;
+    RETURN foreshard_tables.renamed_customer(p_group, v_parent, p_path - 0, p_row);
 END
 $$;
 

@@ -41,10 +41,45 @@ CREATE OR REPLACE FUNCTION foreshard_tables.keyed_customers(m foreshard_tables.m
         m.name::regclass::oid || '::oid', foreshard_tables.column_number(m.name::regclass, m.key))
 $$;
 
--- The same for a table whose rows belong to the customer of their parent row. The parent has a unique index on its id and the customer. With it, FOR KEY
--- SHARE, which the foreign key takes a moment later anyway, also keeps the parent row from going to another customer meanwhile.
--- No row is locked inside the block with the handler, since each such block would use up a transaction id.
-CREATE OR REPLACE FUNCTION foreshard_tables.through_customers(m foreshard_tables.member, p_key text) RETURNS text LANGUAGE sql STABLE AS $$
+-- The way from a table to its customer by the numbers of tables and columns, which a renaming leaves as they are.
+CREATE OR REPLACE FUNCTION foreshard_tables.numbered_path(m foreshard_tables.member) RETURNS jsonb LANGUAGE sql STABLE AS $$
+    SELECT jsonb_agg(jsonb_build_object('table', l.name::regclass::oid,
+        'columns', ARRAY(SELECT foreshard_tables.column_number(l.name::regclass, c) FROM unnest(coalesce(l.link_columns, ARRAY[l.key])) c),
+        'parent_columns', ARRAY(SELECT foreshard_tables.column_number(l.parent::regclass, c) FROM unnest(l.parent_columns) c)) ORDER BY l.ordinality)
+    FROM foreshard_tables.lineage(m) WITH ORDINALITY l
+$$;
+
+-- An expression for the reference of a row to its parent as one text, which is null if the row has no parent.
+CREATE OR REPLACE FUNCTION foreshard_tables.link_text(m foreshard_tables.member, p_row text) RETURNS text LANGUAGE sql STABLE AS $$
+    SELECT format(CASE cardinality(m.link_columns) WHEN 1 THEN '%s::text' ELSE 'CASE num_nulls(%1$s) WHEN 0 THEN ROW(%1$s)::text END' END,
+        foreshard_tables.column_list(p_row, m.link_columns))
+$$;
+
+-- Statements that lock the rows above p_row, and put its customer into the array p_result. That stays null if one of the rows is missing.
+-- Each level is a statement of its own: after a wait for a row that got another parent, a join would not see that parent.
+CREATE OR REPLACE FUNCTION foreshard_tables.climb(m foreshard_tables.member, p_row text, p_result text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    p foreshard_tables.member := foreshard_tables.parent_of(m);
+    v_lookup text := format('FROM %s p WHERE %s FOR KEY SHARE', p.name, foreshard_tables.link_condition(m, p_row, 'p'));
+    v_row text := 'v_above_' || p.position;
+BEGIN
+    IF p.parent IS NULL THEN
+        RETURN format('SELECT ARRAY[%s] INTO %s %s;', foreshard_tables.key_text('p', p.name::regclass, p.key), p_result, v_lookup);
+    END IF;
+    RETURN format($f$
+        DECLARE
+            %1$s record;
+        BEGIN
+            SELECT %2$s, num_nulls(%2$s) = 0 AS foreshard_linked INTO %1$s %3$s;
+            IF %1$s.foreshard_linked THEN %4$s ELSIF FOUND THEN %5$s := '{NULL}'; END IF;
+        END;$f$, v_row, foreshard_tables.column_list('p', p.link_columns), v_lookup, foreshard_tables.climb(p, v_row, p_result), p_result);
+END
+$$;
+
+-- The same as keyed_customers() for a table whose rows belong to the customer of their parent row. Each table above it has the column that holds the customer,
+-- or its own reference, in a unique index. With that, FOR KEY SHARE, which the foreign key takes a moment later anyway, also keeps a parent row from going to
+-- another customer meanwhile. No row is locked inside the block with the handler, since each such block would use up a transaction id.
+CREATE OR REPLACE FUNCTION foreshard_tables.through_customers(m foreshard_tables.member) RETURNS text LANGUAGE sql STABLE AS $$
     SELECT format($f$
         DECLARE
             v_from text;
@@ -54,39 +89,42 @@ CREATE OR REPLACE FUNCTION foreshard_tables.through_customers(m foreshard_tables
             v_after text[];
         BEGIN
             BEGIN
-                v_to := NEW.%1$I::text;
+                v_to := %1$s;
                 -- For the next rows of a parent, all was asked with the first, and the parent's row is locked. Once the transaction has written
                 -- for a customer that is being copied, the parent may have become that customer's.
-                IF TG_OP = 'INSERT' AND '=' || v_to = current_setting(%2$L, true) AND current_setting(%13$L, true) IS DISTINCT FROM 'on' THEN RETURN NEW; END IF;
-                v_from := OLD.%1$I::text;
-                PERFORM p.%4$I, p.%5$I FROM %3$s p WHERE false;
+                IF TG_OP = 'INSERT' AND '=' || v_to = current_setting(%3$L, true) AND current_setting(%4$L, true) IS DISTINCT FROM 'on' THEN RETURN NEW; END IF;
+                v_from := %2$s;
+                %5$s
             EXCEPTION WHEN undefined_column OR undefined_table OR invalid_schema_name OR datatype_mismatch THEN
                 v_renamed := true;
-                v_from := foreshard_tables.renamed_value(TG_RELID, %9$s, to_jsonb(OLD));
-                v_to := foreshard_tables.renamed_value(TG_RELID, %9$s, to_jsonb(NEW));
+                v_from := foreshard_tables.renamed_link(TG_RELID, %6$L::jsonb -> 0, to_jsonb(OLD))::text;
+                v_to := foreshard_tables.renamed_link(TG_RELID, %6$L::jsonb -> 0, to_jsonb(NEW))::text;
             END;
             IF v_renamed THEN
-                v_before := foreshard_tables.renamed_parent(%8$L, %10$s, %11$s, v_from);
-                v_after := foreshard_tables.renamed_parent(%8$L, %10$s, %11$s, v_to);
+                v_before := foreshard_tables.renamed_customer(%7$L, TG_RELID, %6$L, to_jsonb(OLD));
+                v_after := foreshard_tables.renamed_customer(%7$L, TG_RELID, %6$L, to_jsonb(NEW));
             ELSE
-                IF v_from IS NOT NULL THEN SELECT ARRAY[%6$s] INTO v_before FROM %3$s p WHERE p.%4$I %7$s OLD.%1$I FOR KEY SHARE; END IF;
-                IF v_to IS DISTINCT FROM v_from THEN SELECT ARRAY[%6$s] INTO v_after FROM %3$s p WHERE p.%4$I %7$s NEW.%1$I FOR KEY SHARE;
+                IF v_from IS NOT NULL THEN %8$s END IF;
+                IF v_to IS DISTINCT FROM v_from THEN %9$s
                 ELSE v_after := v_before; END IF;
             END IF;
             -- A moment later, the foreign key might find a new parent row that has just arrived, and nobody would have asked for its customer.
             -- An old parent row is missing if it was deleted, for which its own trigger has asked, or if row-level security hides it.
             IF v_after IS NULL AND v_to IS NOT NULL AND v_to IS DISTINCT FROM v_from
-                OR v_before IS NULL AND v_from IS NOT NULL AND pg_trigger_depth() = 1 AND row_security_active(coalesce(to_regclass(%3$L)::oid, %10$s)) THEN
-                RAISE foreign_key_violation USING MESSAGE = format('%%s %%s of %%s is not here: its row comes first', %4$L, coalesce(v_to, v_from), %3$L);
+                OR v_before IS NULL AND v_from IS NOT NULL AND pg_trigger_depth() = 1 AND (%10$s) THEN
+                RAISE foreign_key_violation USING MESSAGE = format('%%s %%s of %%s is not here: its row comes first', %11$L, coalesce(v_to, v_from), %12$L);
             END IF;
             v_old := v_before[1];
             v_new := v_after[1];
-            IF v_new = current_setting(%12$L, true) THEN v_to := set_config(%2$L, '=' || v_to, true); END IF;
-        END;$f$, m.reference, format('foreshard.parent_%s_%s', m.table_group, m.position), m.parent, m.parent_id, p_key,
-        foreshard_tables.key_text('p', m.parent::regclass, p_key), foreshard_tables.equals(m.parent::regclass, m.parent_id), m.table_group,
-        m.name::regclass::oid || '::oid, ' || foreshard_tables.column_number(m.name::regclass, m.reference), m.parent::regclass::oid || '::oid',
-        foreshard_tables.column_number(m.parent::regclass, m.parent_id) || ', ' || foreshard_tables.column_number(m.parent::regclass, p_key),
-        'foreshard.entered_' || m.table_group, 'foreshard.logs_' || m.table_group)
+            IF v_renamed IS NULL AND v_new = current_setting(%13$L, true) THEN v_to := set_config(%3$L, '=' || v_to, true); END IF;
+        END;$f$, foreshard_tables.link_text(m, 'NEW'), foreshard_tables.link_text(m, 'OLD'), format('foreshard.parent_%s_%s', m.table_group, m.position),
+        'foreshard.logs_' || m.table_group, above.probes, foreshard_tables.numbered_path(m), m.table_group, foreshard_tables.climb(m, 'OLD', 'v_before'),
+        foreshard_tables.climb(m, 'NEW', 'v_after'), above.hidden, array_to_string(m.parent_columns, ', '), m.parent, 'foreshard.entered_' || m.table_group)
+    FROM (
+        SELECT string_agg(format('PERFORM %s FROM %s p WHERE false;',
+                foreshard_tables.column_list('p', l.parent_columns || coalesce(p.link_columns, ARRAY[p.key])), p.name), ' ') AS probes,
+            string_agg(format('row_security_active(coalesce(to_regclass(%L)::oid, %s::oid))', p.name, p.name::regclass::oid), ' OR ') AS hidden
+        FROM foreshard_tables.lineage(m) l, foreshard_tables.parent_of(l) p WHERE l.parent IS NOT NULL) above
 $$;
 
 -- Creates a trigger function that runs with the rights of its owner, so that writers need none in this schema. Only the table's owner may use it for
@@ -104,13 +142,17 @@ CREATE OR REPLACE FUNCTION foreshard_tables.guard_rows(m foreshard_tables.member
 DECLARE
     v_name text := format('guard_%s_%s', m.table_group, m.position);
     -- Rows that belong to a customer through this one may follow a column outside its primary key.
-    v_followed text[] := ARRAY(SELECT parent_id FROM foreshard_tables.member WHERE table_group = m.table_group AND parent = m.name AND parent_id <> ALL (m.id));
+    v_followed text[] := ARRAY(
+        SELECT c FROM foreshard_tables.member, unnest(parent_columns) c WHERE table_group = m.table_group AND parent = m.name AND c <> ALL (m.id));
+    -- A row that gets another parent takes its own children along, also within one customer: a round would otherwise delete them with the former parent.
+    v_carrying text[] := (SELECT m.link_columns FROM foreshard_tables.member WHERE table_group = m.table_group AND parent = m.name LIMIT 1);
     v_body text := format($f$
         DECLARE
             v_old text;
             v_new text;
             v_old_id text[];
             v_new_id text[];
+            v_relinked boolean;
         BEGIN
             IF (CASE WHEN current_setting('foreshard.moving', true) <> '' OR current_setting('session_replication_role') = 'replica'
                 THEN foreshard_tables.is_exempt(TG_RELID) END) THEN
@@ -125,22 +167,23 @@ DECLARE
                     v_old_id := %5$s;
                     v_new_id := %6$s;
                     IF TG_OP = 'UPDATE' AND %7$s <> %8$s THEN v_old_id := '{}'; END IF;
+                    v_relinked := %9$s <> %10$s;
                 EXCEPTION WHEN undefined_column OR datatype_mismatch THEN
                     v_old_id := '{}';
                     v_new_id := '{}';
                 END;
                 PERFORM foreshard_tables.touch(%2$L, v_new, %4$s, v_new_id);
-                IF TG_OP <> 'INSERT' AND (v_old_id = '{}' OR (v_old, v_old_id) IS DISTINCT FROM (v_new, v_new_id)) THEN
+                IF TG_OP <> 'INSERT' AND (v_old_id = '{}' OR v_relinked OR (v_old, v_old_id) IS DISTINCT FROM (v_new, v_new_id)) THEN
                     PERFORM foreshard_tables.touch(%2$L, v_old, -%4$s, v_old_id), foreshard_tables.touch(%2$L, v_new, -%4$s, v_new_id);
                 END IF;
             END IF;
             IF TG_OP = 'DELETE' THEN RETURN OLD; END IF;
             RETURN NEW;
         END$f$,
-        CASE WHEN m.parent IS NULL THEN foreshard_tables.keyed_customers(m)
-            ELSE foreshard_tables.through_customers(m, (SELECT key FROM foreshard_tables.member WHERE table_group = m.table_group AND name = m.parent)) END,
+        CASE WHEN m.parent IS NULL THEN foreshard_tables.keyed_customers(m) ELSE foreshard_tables.through_customers(m) END,
         m.table_group, 'foreshard.entered_' || m.table_group, m.position, foreshard_tables.id_of('OLD', m.id), foreshard_tables.id_of('NEW', m.id),
-        foreshard_tables.id_of('OLD', v_followed), foreshard_tables.id_of('NEW', v_followed));
+        foreshard_tables.id_of('OLD', v_followed), foreshard_tables.id_of('NEW', v_followed),
+        foreshard_tables.id_of('OLD', v_carrying), foreshard_tables.id_of('NEW', v_carrying));
 BEGIN
     PERFORM foreshard_tables.create_guard(v_name, v_body, ARRAY[m.name::regclass]);
     PERFORM foreshard_tables.add_trigger(m.name::regclass, 'zz_foreshard_row', 'INSERT OR UPDATE OR DELETE', 'FOR EACH ROW', v_name);

@@ -92,15 +92,15 @@ BEGIN
     -- The triggers of another group that an earlier release has installed cannot log any more.
     UPDATE foreshard_tables.owner SET log = NULL WHERE log IS NOT NULL AND table_group IN (SELECT table_group FROM foreshard_tables.member WHERE guard IS NULL);
     -- format() is to see the identifiers' own percent signs twice.
-    INSERT INTO foreshard_tables.member (table_group, position, name, key, condition, id, reference, parent, parent_id)
+    INSERT INTO foreshard_tables.member (table_group, position, name, key, condition, id, parent, link_columns, parent_columns)
     SELECT p_group, row_number() OVER (ORDER BY t.key IS NULL, t.place), foreshard_tables.qualified(t.name), t.key,
         CASE WHEN t.key IS NULL THEN '' ELSE replace(format('%I %s', t.key, foreshard_tables.equals(t.name::regclass, t.key)), '%', '%%') || ' %1$L'
             || CASE WHEN foreshard_tables.key_type(t.name::regclass, t.key) = 'bigint' THEN '::bigint' ELSE '' END END,
-        foreshard_tables.primary_key(t.name::regclass), child.attname, foreshard_tables.qualified(t.through), parent.attname
+        foreshard_tables.primary_key(t.name::regclass), foreshard_tables.qualified(t.through),
+        foreshard_tables.column_names(f.conrelid, f.conkey), foreshard_tables.column_names(f.confrelid, f.confkey)
     FROM ROWS FROM (jsonb_to_recordset(p_settings -> 'tables') AS (name text, key text, through text)) WITH ORDINALITY AS t (name, key, through, place)
-    LEFT JOIN pg_constraint f ON f.conrelid = t.name::regclass AND f.confrelid = t.through::regclass AND cardinality(f.conkey) = 1
-    LEFT JOIN pg_attribute child ON child.attrelid = f.conrelid AND child.attnum = f.conkey[1]
-    LEFT JOIN pg_attribute parent ON parent.attrelid = f.confrelid AND parent.attnum = f.confkey[1];
+    LEFT JOIN LATERAL (SELECT * FROM pg_constraint WHERE conrelid = t.name::regclass AND confrelid = t.through::regclass
+        ORDER BY cardinality(conkey), conname LIMIT 1) f ON true;
     INSERT INTO foreshard_tables.table_group (name, partition, key_type, home, key, stay)
     SELECT p_group, p_partition, foreshard_tables.key_type(m.name::regclass, m.key), p_home, p_settings ->> 'key',
         ARRAY(SELECT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'stay'))

@@ -26,14 +26,20 @@ WITH RECURSIVE parameter AS (
     SELECT to_regclass(name) AS id FROM parameter, unnest(stay) name WHERE to_regclass(name) IS NOT NULL
 ), reference AS (
     SELECT * FROM (
-        SELECT f.conrelid, f.confrelid, f.conkey, f.confkey, f.confdeltype, coalesce(pg_partition_root(f.conrelid), f.conrelid::regclass) AS child,
+        SELECT f.conrelid, f.confrelid, f.conkey, f.confkey, f.conpfeqop, f.confdeltype, coalesce(pg_partition_root(f.conrelid), f.conrelid::regclass) AS child,
             coalesce(pg_partition_root(f.confrelid), f.confrelid::regclass) AS parent
         FROM pg_constraint f WHERE f.contype = 'f' AND f.conparentid = 0) f
     WHERE conrelid IN (SELECT id FROM part) OR confrelid IN (SELECT id FROM part)
 ), link AS (
-    SELECT m.id, m.parent, count(f.child) AS links, min(f.confkey[1]) AS parent_number, min(f.conkey[1]) AS child_number
-    FROM member m LEFT JOIN reference f ON f.conrelid = m.id AND f.confrelid = m.parent AND cardinality(f.conkey) = 1
-    WHERE m.parent IS NOT NULL GROUP BY m.id, m.parent
+    -- Of the foreign keys to the parent, the one with the fewest columns counts.
+    SELECT m.id, m.parent, coalesce(f.links, 0) AS links, f.conkey, f.conpfeqop FROM member m LEFT JOIN LATERAL (
+        SELECT conkey, conpfeqop, count(*) OVER (PARTITION BY cardinality(conkey)) AS links FROM reference
+        WHERE conrelid = m.id AND confrelid = m.parent ORDER BY cardinality(conkey) LIMIT 1) f ON true
+    WHERE m.parent IS NOT NULL
+), deciding AS (
+    -- The columns that decide to which customer a row belongs.
+    SELECT k.id, a.attnum, a.attname, a.attgenerated FROM (SELECT id, key_number FROM member UNION ALL SELECT id, unnest(conkey) FROM link) k (id, number)
+    JOIN pg_attribute a ON a.attrelid = k.id AND a.attnum = k.number
 ), key_base (id, key, type) AS (
     SELECT id, key, key_type FROM member WHERE key_type IS NOT NULL
     UNION ALL
@@ -126,30 +132,37 @@ UNION ALL
         'use citext or a deterministic collation'
     FROM member m JOIN pg_collation c ON c.oid = m.attcollation WHERE NOT c.collisdeterministic
 UNION ALL
-    SELECT 'ALL', k.id, format('column %s of %s is generated, so the fence cannot see the customer of a new row', a.attname, k.id),
-        format('let the application write it: ALTER TABLE %s ALTER COLUMN %I DROP EXPRESSION;', k.id, a.attname)
-    FROM (SELECT id, key_number FROM member UNION ALL SELECT id, child_number FROM link) k (id, number)
-    JOIN pg_attribute a ON a.attrelid = k.id AND a.attnum = k.number WHERE a.attgenerated <> ''
+    SELECT 'ALL', id, format('column %s of %s is generated, so the fence cannot see the customer of a new row', attname, id),
+        format('let the application write it: ALTER TABLE %s ALTER COLUMN %I DROP EXPRESSION;', id, attname)
+    FROM deciding WHERE attgenerated <> ''
 UNION ALL
     SELECT 'MOVES', id, format('column %s of %s can name a large object, whose content would stay behind', name, id),
         'keep the content in a column of type bytea or text; if the numbers name no large objects, use bigint'
     FROM contained WHERE type = 'oid'::regtype
 UNION ALL
-    SELECT 'ALL', id, format('%s foreign keys lead from %s to %s; expected one, of one column', links, id, parent),
+    SELECT 'ALL', id, format('%s foreign keys lead from %s to %s; expected one', links, id, parent),
         CASE WHEN links = 0 THEN format('ALTER TABLE %s ADD FOREIGN KEY (…) REFERENCES %s;', id, parent)
             ELSE format('give %s a column that holds the customer, and list it without through:', id) END
     FROM link WHERE links <> 1
 UNION ALL
-    SELECT 'MOVES', l.id, format('%s has no unique index on (%s, %s), which keeps a row of %s with its customer', l.parent, a.attname, p.key, l.id),
-        format('CREATE UNIQUE INDEX CONCURRENTLY ON %s (%I, %I);', l.parent, a.attname, p.key)
-    FROM link l JOIN member p ON p.id = l.parent JOIN pg_attribute a ON a.attrelid = l.parent AND a.attnum = l.parent_number
-    WHERE p.key_number IS NOT NULL AND NOT EXISTS (SELECT FROM pg_index i WHERE i.indrelid = l.parent AND i.indisunique AND i.indisvalid
-        AND i.indpred IS NULL AND i.indexprs IS NULL AND p.key_number = ANY (i.indkey[0:i.indnkeyatts - 1]))
+    SELECT 'ALL', id, format('the foreign key from %s to %s has several columns, of which one has the type of an extension', id, parent),
+        format('give %s a column that holds the customer, and list it without through:', id)
+    FROM link WHERE cardinality(conkey) > 1 AND EXISTS (SELECT FROM pg_operator WHERE oid = ANY (conpfeqop) AND oprnamespace <> 'pg_catalog'::regnamespace)
+UNION ALL
+    SELECT 'MOVES', l.parent, format('%s has no unique index on (%s), which keeps a row of %s with its customer', l.parent, c.names,
+            string_agg(l.id::text, ' or ' ORDER BY l.id::text)),
+        format('CREATE UNIQUE INDEX CONCURRENTLY ON %s (%s);', l.parent, c.names)
+    FROM link l JOIN reference f ON f.conrelid = l.id AND f.confrelid = l.parent AND f.conkey = l.conkey, LATERAL (
+        SELECT string_agg(quote_ident(attname), ', ' ORDER BY array_position(f.confkey, attnum), attnum) AS names FROM pg_attribute
+        WHERE attrelid = l.parent AND (attnum = ANY (f.confkey) OR attnum IN (SELECT attnum FROM deciding WHERE id = l.parent))) c
+    WHERE EXISTS (SELECT FROM deciding d WHERE d.id = l.parent AND NOT EXISTS (
+        SELECT FROM pg_index i WHERE i.indrelid = l.parent AND i.indisunique AND i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL
+            AND d.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])))
+    GROUP BY l.parent, c.names
 UNION ALL
     SELECT 'MOVES', f.child, format('%s references %s and is not in the group: its rows would stay behind', f.child, f.parent), format('%s, or to stay: '
         'if its rows are not to move; then run foreshard tables install', CASE
             WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = f.child AND attname = p.key AND p.key <> 'id') THEN format('add %s to tables:', f.child)
-            WHEN m.key IS NULL THEN format('give it the column %s and add it to tables: (through: reaches one level only)', p.key)
             ELSE format('add {table: %s, through: %s} to tables:', f.child, f.parent) END)
     FROM parameter p, reference f JOIN member m ON m.id = f.parent
     WHERE f.child NOT IN (SELECT id FROM member UNION ALL SELECT id FROM staying)
@@ -183,10 +196,9 @@ UNION ALL
         'WHEN (coalesce(current_setting(''foreshard.moving'', true), '''') = '''')'
     FROM parameter, member m JOIN part p ON p.root = m.id JOIN pg_constraint c ON c.conrelid = p.id
     WHERE may_silence AND EXISTS (SELECT FROM reaction WHERE enabled = 'O') AND c.condeferrable AND c.contype IN ('p', 'u', 'x') AND c.conparentid = 0
-        AND NOT EXISTS (
+        AND EXISTS (SELECT FROM deciding d WHERE d.id = m.id AND NOT EXISTS (
             SELECT FROM unnest(c.conkey, c.conexclop) k (number, operator) JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = k.number
-            WHERE coalesce((SELECT oprname FROM pg_operator WHERE oid = k.operator), '=') = '=' AND a.attname = coalesce(m.key::name,
-                (SELECT attname FROM link l JOIN pg_attribute ON attrelid = l.id AND attnum = l.child_number WHERE l.id = m.id)))
+            WHERE coalesce((SELECT oprname FROM pg_operator WHERE oid = k.operator), '=') = '=' AND a.attname = d.attname))
 UNION ALL
     SELECT 'MOVES', p.root, format('trigger %I of %s runs after the fence, and could give a row to a customer who is elsewhere', t.tgname, p.root),
         format('triggers run in the order of their names: ALTER TRIGGER %I ON %s RENAME TO %I;', t.tgname, p.id, 'z_' || t.tgname)

@@ -61,11 +61,12 @@ BEGIN
         FROM foreshard_tables.member m JOIN foreshard_tables.table_group g ON g.name = m.table_group
         WHERE g.name = p_group AND m.key IS NOT NULL AND foreshard_tables.key_type(to_regclass(m.name), m.key) IS DISTINCT FROM g.key_type
     UNION ALL
-        SELECT format('the foreign key from %s (%s) to %s (%s) is gone', m.name, m.reference, m.parent, m.parent_id)
+        SELECT format('the foreign key from %s (%s) to %s (%s) is gone', m.name, array_to_string(m.link_columns, ', '), m.parent,
+            array_to_string(m.parent_columns, ', '))
         FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.parent IS NOT NULL AND NOT EXISTS (
             SELECT FROM pg_constraint f WHERE f.conrelid = to_regclass(m.name) AND f.confrelid = to_regclass(m.parent)
-                AND f.conkey = ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = f.conrelid AND attname = m.reference::name)
-                AND f.confkey = ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = f.confrelid AND attname = m.parent_id::name))
+                AND foreshard_tables.column_names(f.conrelid, f.conkey) = m.link_columns
+                AND foreshard_tables.column_names(f.confrelid, f.confkey) = m.parent_columns)
     ) faults (fault));
 END
 $$;

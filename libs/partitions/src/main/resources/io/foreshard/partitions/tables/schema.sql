@@ -11,7 +11,7 @@ CREATE TABLE IF NOT EXISTS foreshard_tables.table_group (
     home      text
 );
 
--- The tables of a group, parents first. key: the column that holds the customer, if one does; condition: finds the rows of a customer, for format().
+-- The tables of a group, beginning with those that hold the customer. key: the column that holds the customer, if one does; condition: finds the rows of a customer, for format().
 CREATE TABLE IF NOT EXISTS foreshard_tables.member (
     table_group text NOT NULL,
     position    integer NOT NULL,
@@ -43,7 +43,7 @@ CREATE TABLE IF NOT EXISTS foreshard_tables.owner (
 -- left_for: the last successor, which an aborted return takes out of the record.
 ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS log bigint, ADD COLUMN IF NOT EXISTS left_for text;
 
--- id: the row's primary key; position: of the table in its group. Negative: the row was deleted, or got another customer or key, and so did the rows
+-- id: the row's primary key; position: of the table in its group. Negative: the row was deleted, or got another customer, parent or key, and so did the rows
 -- that belong to a customer through it.
 CREATE TABLE IF NOT EXISTS foreshard_tables.touched (log bigint NOT NULL, position integer NOT NULL, id text[] NOT NULL);
 CREATE INDEX IF NOT EXISTS touched_log ON foreshard_tables.touched (log);
@@ -67,3 +67,8 @@ ALTER TABLE foreshard_tables.table_group ADD COLUMN IF NOT EXISTS patterns text[
 
 -- wanted: the partition that the customer's first sign-up has chosen.
 ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS wanted text;
+
+-- The columns of the foreign key through which rows belong to the customer of their parent row, in the table and in its parent. Earlier releases knew keys of
+-- one column only, and have filled reference and parent_id instead.
+ALTER TABLE foreshard_tables.member ADD COLUMN IF NOT EXISTS link_columns text[], ADD COLUMN IF NOT EXISTS parent_columns text[];
+UPDATE foreshard_tables.member SET link_columns = ARRAY[reference], parent_columns = ARRAY[parent_id] WHERE reference IS NOT NULL AND link_columns IS NULL;

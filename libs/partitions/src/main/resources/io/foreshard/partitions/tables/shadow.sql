@@ -79,8 +79,8 @@ BEGIN
 END
 $$;
 
--- What the entries of a log concern, by table: a list of {columns, values}, or null for all rows of the customer. A parent that was deleted or got
--- another customer or key takes along the rows that belong to a customer through it.
+-- What the entries of a log concern, by table: a list of {table, columns, values}, or null for all rows of the customer. An element stands for the rows with these
+-- values in its table, or for their descendants. A row that was deleted or got another customer, parent or key takes along all that belongs to a customer through it.
 CREATE OR REPLACE FUNCTION foreshard_tables.touched_keys(p_group text, p_touched foreshard_tables.touched[]) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (WITH entry AS MATERIALIZED (
@@ -88,17 +88,19 @@ BEGIN
     ), logged AS MATERIALIZED (
         SELECT m.*, coalesce(m.id = foreshard_tables.primary_key(m.name::regclass), false) AS has_id
         FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.position IN (SELECT abs(position) FROM entry)
-    ), concerned (name, columns, is_usable, keys) AS (
-        SELECT l.name, l.id, l.has_id AND bool_and(e.id <> '{}'), jsonb_agg(DISTINCT e.id::text)
+    ), concerned (name, top, columns, is_usable, keys) AS (
+        SELECT l.name, l.name, l.id, l.has_id AND bool_and(e.id <> '{}'), jsonb_agg(DISTINCT e.id::text)
         FROM logged l JOIN entry e ON abs(e.position) = l.position GROUP BY l.name, l.id, l.has_id
     UNION ALL
-        SELECT m.name, ARRAY[m.reference], l.has_id AND m.parent_id = ANY (l.id) AND bool_and(e.id <> '{}'),
-            jsonb_agg(DISTINCT ARRAY[e.id[array_position(l.id, m.parent_id)]]::text)
-        FROM foreshard_tables.member m JOIN logged l ON l.name = m.parent JOIN entry e ON e.position = -l.position
-        WHERE m.table_group = p_group GROUP BY m.name, m.reference, m.parent_id, l.id, l.has_id
+        SELECT m.name, child.name, child.link_columns, l.has_id AND child.parent_columns <@ l.id AND bool_and(e.id <> '{}'),
+            jsonb_agg(DISTINCT ARRAY(SELECT e.id[array_position(l.id, c)] FROM unnest(child.parent_columns) c)::text)
+        FROM foreshard_tables.member m CROSS JOIN foreshard_tables.lineage(m) child
+        JOIN logged l ON l.name = child.parent JOIN entry e ON e.position = -l.position
+        WHERE m.table_group = p_group GROUP BY m.name, child.name, child.link_columns, child.parent_columns, l.id, l.has_id
     )
     SELECT jsonb_object_agg(name, lists) FROM (
-        SELECT name, CASE WHEN bool_and(is_usable) THEN jsonb_agg(jsonb_build_object('columns', columns, 'values', keys)) END FROM concerned GROUP BY name
+        SELECT name, CASE WHEN bool_and(is_usable) THEN jsonb_agg(jsonb_build_object('table', top, 'columns', columns, 'values', keys)) END
+        FROM concerned GROUP BY name
     ) t (name, lists));
 END
 $$;
@@ -120,9 +122,10 @@ BEGIN
                     coalesce(array_agg(address), '{}'), coalesce(array_agg(part), '{}')) FROM ($q$ || string_agg(format($q$
                     SELECT f.* FROM (SELECT value::text[] FROM jsonb_array_elements_text($1 -> %s -> 'values') OFFSET 0) k (r),
                         LATERAL (SELECT t.tableoid, t.ctid FROM %s t WHERE %s AND ($3 OR %s = $2) OFFSET 0) f (part, address)$q$,
-                    l.place - 1, m.name, (
-                        SELECT string_agg(format('t.%I %s k.r[%s]::%s', c.name, foreshard_tables.equals(m.name::regclass, c.name), i.place, c.type), ' AND ')
-                        FROM jsonb_array_elements_text(l.list -> 'columns') WITH ORDINALITY i (name, place) JOIN foreshard_tables.table_columns(m.name) c USING (name)),
+                    l.place - 1, m.name, foreshard_tables.descendants(m, l.list ->> 'table', (
+                        SELECT string_agg(format('t.%I %s k.r[%s]::%s', c.name, foreshard_tables.equals((l.list ->> 'table')::regclass, c.name), i.place, c.type), ' AND ')
+                        FROM jsonb_array_elements_text(l.list -> 'columns') WITH ORDINALITY i (name, place)
+                        JOIN foreshard_tables.table_columns(l.list ->> 'table') c USING (name))),
                     foreshard_tables.customer_of(p_group, m.name, 't')), ' UNION ') || ') found'
                 FROM jsonb_array_elements(p_keys -> m.name) WITH ORDINALITY l (list, place))
             INTO v_condition USING p_keys -> m.name, p_customer, p_anyones;

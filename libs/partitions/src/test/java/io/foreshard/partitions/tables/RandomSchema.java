@@ -59,15 +59,14 @@ final class RandomSchema {
     }
 
     private void addTable(int number, String keyType) {
-        List<Table> parents = keyed();
-        Table table = number > 0 && chance(25)
-                ? new Table(number, oneOf(parents).number(), false)
+        Table table = number > 0 && chance(40)
+                ? new Table(number, oneOf(tables).number(), false)
                 : new Table(number, -1, chance(25));
         tables.add(table);
         String owner = table.parent() < 0
                 ? "owner " + keyType + ", UNIQUE (owner, id)"
                 : "parent int REFERENCES t" + table.parent() + " (id) ON DELETE "
-                        + oneOf(List.of("NO ACTION", "CASCADE"));
+                        + oneOf(List.of("NO ACTION", "CASCADE")) + ", UNIQUE (parent, id)";
         definition.append("CREATE TABLE %s (id int %s, v int NOT NULL DEFAULT 0, s int REFERENCES shared, %s) %s;\n"
                 .formatted(
                         table.name(),
@@ -143,8 +142,11 @@ final class RandomSchema {
         Table table = oneOf(tables);
         String oneRow = "id = (SELECT %s(id) FROM %s WHERE id %% 10 = %s)"
                 .formatted(chance(50) ? "min" : "max", table.name(), customer);
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(table.parent() < 0 ? 5 : 7)) {
             case 0, 1 -> insert(table, customer);
+            case 5, 6 ->
+                "UPDATE %s SET parent = (SELECT max(id) FROM t%s WHERE id %% 10 = %s) WHERE %s"
+                        .formatted(table.name(), table.parent(), customer, oneRow);
             case 2 -> "UPDATE " + table.name() + " SET v = v + 10 WHERE " + oneRow;
             case 3 -> refer(oneOf(references), customer, customer);
             default ->
