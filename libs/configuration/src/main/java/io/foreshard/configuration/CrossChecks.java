@@ -162,7 +162,7 @@ final class CrossChecks {
         for (String group : values.names("tables")) {
             List<GroupedTable> tables =
                     values.<List<GroupedTable>>find("tables", group, "tables").orElse(List.of());
-            if (!group.matches("[a-z][a-z0-9_]{0,39}")) {
+            if (!TableGroupConfiguration.isName(group)) {
                 add("tables." + group, group, "lower-case letters, digits and underscores, at most 40", "Rename it.");
             }
             checkParents(group, tables);

@@ -22,7 +22,8 @@ public record GroupedTable(
             "(" + TABLE + ")(?:\\(([\\p{L}_][\\p{L}\\d_$]*)\\))?|\\{table[=:] ?(" + TABLE + "), ?through[=:] ?(" + TABLE
                     + ")}|\\{through[=:] ?(" + TABLE + "), ?table[=:] ?(" + TABLE + ")}");
 
-    static boolean isName(String text) {
+    /** Whether the file can name a table or a column like this. */
+    public static boolean isName(String text) {
         return text.matches(TABLE);
     }
 

@@ -27,6 +27,11 @@ public record TableGroupConfiguration(
         stay = List.copyOf(stay);
     }
 
+    /** Whether a group can have this name, which becomes part of the names of functions and settings in PostgreSQL. */
+    public static boolean isName(String text) {
+        return text.matches("[a-z][a-z0-9_]{0,39}");
+    }
+
     /** A group beside which no table stays on purpose. */
     public TableGroupConfiguration(String name, String key, List<GroupedTable> tables) {
         this(name, key, tables, List.of());

@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
         name = "tables",
         description = "Prepares your own PostgreSQL tables, so that customers' rows can be migrated.",
         subcommands = {
+            SuggestCommand.class,
             TablesCommand.Check.class,
             TablesCommand.Install.class,
             SignUpCommand.class,

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.tables;
+
+import org.jspecify.annotations.NullMarked;
