@@ -166,15 +166,23 @@ final class CrossChecks {
                 add("tables." + group, group, "lower-case letters, digits and underscores, at most 40", "Rename it.");
             }
             checkParents(group, tables);
-            for (String table :
-                    values.<List<String>>find("tables", group, "stay").orElse(List.of())) {
-                if (!GroupedTable.isName(table)
-                        || tables.stream().anyMatch(other -> other.name().equals(table))) {
-                    String expected = "the name of a table that is not in the group";
-                    add("tables." + group + ".stay", table, expected, "Correct it, or take it out of one list.");
-                }
+            Set<String> listed = new HashSet<>();
+            tables.forEach(table -> listed.add(table.name()));
+            checkOutsiders(group, "stay", listed);
+            checkOutsiders(group, "shared", listed);
+        }
+    }
+
+    /** @param listed the tables of the group's other lists; those of this one are added */
+    private void checkOutsiders(String group, String option, Set<String> listed) {
+        List<String> tables = values.<List<String>>find("tables", group, option).orElse(List.of());
+        for (String table : tables) {
+            if (!GroupedTable.isName(table) || listed.contains(table)) {
+                String expected = "the name of a table that is in no other list of the group";
+                add("tables." + group + "." + option, table, expected, "Correct it, or take it out of one list.");
             }
         }
+        listed.addAll(tables);
     }
 
     /** Following {@code through} from any table has to end at one that holds the customer. */

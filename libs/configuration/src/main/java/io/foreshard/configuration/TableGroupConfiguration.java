@@ -19,12 +19,19 @@ public record TableGroupConfiguration(
                 value = "",
                 text =
                         "Tables that have the key column or reference the group, and whose rows are not to move with a customer")
-        List<String> stay)
+        List<String> stay,
+
+        @Setting(
+                value = "",
+                text =
+                        "Tables outside the group whose rows a move copies along, if the customer references them and the target lacks them")
+        List<String> shared)
         implements Serializable {
 
     public TableGroupConfiguration {
         tables = List.copyOf(tables);
         stay = List.copyOf(stay);
+        shared = List.copyOf(shared);
     }
 
     /** Whether a group can have this name, which becomes part of the names of functions and settings in PostgreSQL. */
@@ -32,8 +39,8 @@ public record TableGroupConfiguration(
         return text.matches("[a-z][a-z0-9_]{0,39}");
     }
 
-    /** A group beside which no table stays on purpose. */
+    /** A group beside which no table stays on purpose or is shared. */
     public TableGroupConfiguration(String name, String key, List<GroupedTable> tables) {
-        this(name, key, tables, List.of());
+        this(name, key, tables, List.of(), List.of());
     }
 }

@@ -64,7 +64,8 @@ abstract class OwnerCommand extends DeploymentCommand {
                 group.name(),
                 group.key(),
                 group.tables(),
-                Stream.concat(group.stay().stream(), others).toList());
+                Stream.concat(group.stay().stream(), others).toList(),
+                group.shared());
     }
 
     /** Prints all findings, and whether none of them blocks. */

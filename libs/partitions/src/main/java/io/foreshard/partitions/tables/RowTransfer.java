@@ -99,7 +99,7 @@ final class RowTransfer {
             Map<String, Long> counts = new LinkedHashMap<>();
             stage.forEach(table -> counts.put(table.name(), copy(table)));
             if (stage.stream().anyMatch(Table::staged)) {
-                target.call("SELECT foreshard_tables.insert_staged()");
+                target.call("SELECT foreshard_tables.insert_staged(?)", group);
             }
             counts.forEach((table, rows) -> target.call("SELECT foreshard_tables.analyze_copied(?, ?)", table, rows));
         }

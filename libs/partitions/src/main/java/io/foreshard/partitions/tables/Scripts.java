@@ -31,6 +31,7 @@ final class Scripts {
                         "fence",
                         "catalog",
                         "proof",
+                        "shared",
                         "rows",
                         "migration",
                         "shadow",

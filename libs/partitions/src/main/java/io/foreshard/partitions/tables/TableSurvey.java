@@ -32,8 +32,13 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             FROM (%s) o WHERE effect NOT IN ('GRANT', 'SILENCE')
             """;
 
-    private static final String GIVEN =
-            "WITH given AS (SELECT name, to_regclass(name) AS id FROM jsonb_to_recordset(?::jsonb -> 'tables') AS t (name text))\n";
+    /** The tables that moves write: those of the group, and the shared ones. */
+    private static final String GIVEN = """
+            WITH given AS (
+                SELECT name, to_regclass(name) AS id FROM (SELECT ?::jsonb) p (settings), LATERAL (
+                    SELECT value ->> 'name' FROM jsonb_array_elements(settings -> 'tables')
+                    UNION SELECT jsonb_array_elements_text(settings -> 'shared')) t (name))
+            """;
 
     private static final String COLUMNS = GIVEN + """
             SELECT name, format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod))
@@ -100,6 +105,8 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
         }
         ArrayNode stay = settings.putArray("stay");
         group.stay().forEach(table -> stay.add(quoted(table)));
+        ArrayNode shared = settings.putArray("shared");
+        group.shared().forEach(table -> shared.add(quoted(table)));
         return settings.toString();
     }
 

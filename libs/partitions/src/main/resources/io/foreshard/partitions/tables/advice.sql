@@ -19,8 +19,13 @@ UNION ALL
     JOIN pg_attribute a ON a.attrelid = k.id AND a.attnum = k.number WHERE NOT a.attnotnull
 UNION ALL
     SELECT 'WARNING', format('%s references %s, which is not in the group: a customer moves only to where the referenced rows are the same', child, parent),
-        format('keep the same rows of %s in all partitions, or add it to the group', parent)
+        format('keep the same rows of %s in all partitions, or add it to shared: so that moves copy the missing ones', parent)
     FROM reference WHERE parent NOT IN (SELECT id FROM member)
+        AND NOT EXISTS (SELECT FROM jsonb_array_elements_text($1 -> 'shared') s WHERE to_regclass(s) = parent)
+UNION ALL
+    SELECT 'WARNING', format('the shared table %s references %s of the group: a customer whose rows it references cannot move', f.conrelid::regclass, m.id),
+        format('give %s the column %s and add it to tables:, if its rows belong to customers', f.conrelid::regclass, $1 ->> 'key')
+    FROM jsonb_array_elements_text($1 -> 'shared') s JOIN pg_constraint f ON f.conrelid = to_regclass(s) JOIN member m ON m.id = f.confrelid
 UNION ALL
     SELECT 'WARNING', format('unique index %s does not hold the customer: each partition enforces it by itself, and a customer cannot move to where its '
         'value is taken', i.indexrelid::regclass), 'make sure that no two partitions give out the same value'

@@ -173,13 +173,28 @@ BEGIN
 END
 $$;
 
--- The foreign keys from, to and between the tables of a group. A key on a partition counts as one of the whole table.
+-- The tables outside the group whose missing rows a move copies along.
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_tables(p_group text) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((SELECT shared FROM foreshard_tables.table_group WHERE name = p_group), '{}');
+END
+$$;
+
+-- A query for a condition on the rows t that another query finds as (tableoid, ctid). It names them by their addresses, and holds until they are written.
+CREATE OR REPLACE FUNCTION foreshard_tables.address_query(p_found text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
+    SELECT $q$SELECT format('t.ctid = ANY (%1$L::tid[]) AND ((t.tableoid, t.ctid) IN (SELECT * FROM unnest(%2$L::oid[], %1$L::tid[]))) IS TRUE',
+        coalesce(array_agg(address), '{}'), coalesce(array_agg(part), '{}')) FROM ($q$ || p_found || ') found (part, address)'
+$$;
+
+-- The foreign keys from, to and between the tables of a group, and from its shared tables. A key on a partition counts as one of the whole table.
 -- matches: a condition on the rows c and p; crosses: whether the two rows can have different owners; has_action: whether p cannot be deleted and
 -- inserted again in one statement; is_indexed: whether an index finds c; is_readable: whether the current user sees all rows of the child.
 CREATE OR REPLACE FUNCTION foreshard_tables.foreign_keys(p_group text)
 RETURNS TABLE (name text, child text, parent text, child_columns text, matches text, from_member boolean, to_member boolean,
     crosses boolean, has_action boolean, is_deferrable boolean, is_indexed boolean, is_readable boolean)
 LANGUAGE plpgsql STABLE ROWS 10 SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET enable_hashjoin = off SET enable_mergejoin = off AS $$
+DECLARE
+    v_shared regclass[] := ARRAY(SELECT to_regclass(s) FROM unnest(foreshard_tables.shared_tables(p_group)) s);
 BEGIN
     RETURN QUERY WITH members AS MATERIALIZED (
         SELECT to_regclass(m.name) AS relation, m.* FROM foreshard_tables.member m WHERE m.table_group = p_group
@@ -204,21 +219,25 @@ BEGIN
         JOIN pg_attribute ca ON ca.attrelid = f.conrelid AND ca.attnum = k.child_number
         JOIN pg_attribute pa ON pa.attrelid = f.confrelid AND pa.attnum = k.parent_number
         JOIN pg_operator o ON o.oid = k.operator) pairs
-    WHERE c.name IS NOT NULL OR p.name IS NOT NULL
+    WHERE c.name IS NOT NULL OR p.name IS NOT NULL OR f.child_root = ANY (v_shared)
     GROUP BY f.child_root, f.parent_root, pairs.columns, pairs.matching, pairs.same_owner, c.name, p.name;
 END
 $$;
 
 -- What has to be the same in two partitions, as sentences.
 CREATE OR REPLACE FUNCTION foreshard_tables.definition(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_shared text[] := foreshard_tables.shared_tables(p_group);
 BEGIN
     RETURN (SELECT jsonb_agg(fact) FROM (
         SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key,
             'its reference ' || array_to_string(m.link_columns, ', ') || ' to ' || m.parent))
         FROM foreshard_tables.member m WHERE m.table_group = p_group
     UNION ALL
+        SELECT format('table %s is shared', name) FROM unnest(v_shared) name
+    UNION ALL
         SELECT format('table %s has the %scolumn %s %s', m.name, CASE WHEN c.place IS NULL THEN 'generated ' END, c.name, c.type)
-        FROM foreshard_tables.member m, foreshard_tables.table_columns(m.name) c WHERE m.table_group = p_group
+        FROM (SELECT name FROM foreshard_tables.member WHERE table_group = p_group UNION ALL SELECT unnest(v_shared)) m, foreshard_tables.table_columns(m.name) c
     UNION ALL
         SELECT format('table %s %s', m.name, property) FROM foreshard_tables.member m, LATERAL (
             SELECT unnest(ARRAY[CASE WHEN relrowsecurity THEN 'has row-level security' END, CASE WHEN relpersistence = 'u' THEN 'is unlogged' END])
@@ -230,7 +249,8 @@ BEGIN
             FROM pg_constraint WHERE conrelid = to_regclass(m.name) AND condeferrable AND contype IN ('p', 'u', 'x')) p (property)
         WHERE m.table_group = p_group AND property IS NOT NULL
     UNION ALL
-        SELECT format('table %s has a foreign key (%s) to %s', child, child_columns, parent) FROM foreshard_tables.foreign_keys(p_group) WHERE from_member
+        SELECT format('table %s has a foreign key (%s) to %s', child, child_columns, parent)
+        FROM foreshard_tables.foreign_keys(p_group) WHERE from_member OR child = ANY (v_shared)
     ) facts (fact));
 END
 $$;
@@ -269,7 +289,8 @@ BEGIN
             (SELECT sum(t.xmin::text::bigint) FROM pg_trigger t WHERE t.tgrelid = c.oid),
             (SELECT sum(p.xmin::text::bigint) FROM pg_policy p WHERE p.polrelid = c.oid),
             (SELECT sum(i.xmin::text::bigint) FROM pg_inherits i WHERE i.inhrelid = c.oid))))
-        FROM pg_class c WHERE c.oid = ANY (ARRAY(SELECT relation FROM foreshard_tables.relations(p_group))));
+        FROM pg_class c WHERE c.oid = ANY (ARRAY(SELECT relation FROM foreshard_tables.relations(p_group)
+            UNION ALL SELECT to_regclass(name) FROM unnest(foreshard_tables.shared_tables(p_group)) name)));
 END
 $$;
 

@@ -67,6 +67,10 @@ CREATE OR REPLACE FUNCTION foreshard_tables.qualified(p_table text) RETURNS text
     SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = to_regclass(p_table)
 $$;
 
+CREATE OR REPLACE FUNCTION foreshard_tables.configured_shared(p_settings jsonb) RETURNS text[] LANGUAGE sql STABLE AS $$
+    SELECT ARRAY(SELECT DISTINCT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'shared') ORDER BY 1)
+$$;
+
 -- Puts the fence on the tables of a group, in place of an earlier one. p_settings is the parameter of obstacles(). Its tables are, for example,
 -- [{"name": "orders", "key": "customer_id"}, {"name": "order_lines", "through": "orders"}].
 CREATE OR REPLACE FUNCTION foreshard_tables.install(p_group text, p_partition text, p_home text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
@@ -101,11 +105,13 @@ BEGIN
     FROM ROWS FROM (jsonb_to_recordset(p_settings -> 'tables') AS (name text, key text, through text)) WITH ORDINALITY AS t (name, key, through, place)
     LEFT JOIN LATERAL (SELECT * FROM pg_constraint WHERE conrelid = t.name::regclass AND confrelid = t.through::regclass
         ORDER BY cardinality(conkey), conname LIMIT 1) f ON true;
-    INSERT INTO foreshard_tables.table_group (name, partition, key_type, home, key, stay)
+    INSERT INTO foreshard_tables.table_group (name, partition, key_type, home, key, stay, shared)
     SELECT p_group, p_partition, foreshard_tables.key_type(m.name::regclass, m.key), p_home, p_settings ->> 'key',
-        ARRAY(SELECT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'stay'))
+        ARRAY(SELECT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'stay')),
+        foreshard_tables.configured_shared(p_settings)
     FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.position = 1
-    ON CONFLICT (name) DO UPDATE SET partition = excluded.partition, key_type = excluded.key_type, home = excluded.home, key = excluded.key, stay = excluded.stay;
+    ON CONFLICT (name) DO UPDATE SET partition = excluded.partition, key_type = excluded.key_type, home = excluded.home, key = excluded.key,
+        stay = excluded.stay, shared = excluded.shared;
     PERFORM foreshard_tables.guard_rows(m) FROM foreshard_tables.member m WHERE m.table_group = p_group;
     PERFORM foreshard_tables.guard_truncate(p_group), foreshard_tables.grant_rights(p_settings ->> 'mover');
     FOR v_grant IN SELECT remedy FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT' LOOP
@@ -129,6 +135,9 @@ CREATE OR REPLACE FUNCTION foreshard_tables.installation_fault(p_group text, p_s
         FROM jsonb_array_elements_text(p_settings -> 'stay') s (name), foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o
         WHERE o.subject = to_regclass(s.name) AND o.effect = 'MOVES' AND NOT EXISTS (
             SELECT FROM foreshard_tables.table_group g, unnest(g.stay) known WHERE g.name = p_group AND to_regclass(known) = o.subject)
+    ), (
+        SELECT 'the tables under shared: are other ones than at the installation'
+        WHERE foreshard_tables.shared_tables(p_group) <> foreshard_tables.configured_shared(p_settings)
     ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'))
 $$;
 

@@ -1,6 +1,6 @@
 -- What keeps the rows of a group from moving safely, each with its way out. This one query reads only the catalog. It runs for `tables check`, before
 -- anything is installed, and as the function foreshard_tables.obstacles in every move and every deletion.
--- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key and stay: as in the configuration; mover: the role that migrations use;
+-- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key, stay and shared: as in the configuration; mover: the role that migrations use;
 -- may_silence: whether that role may set session_replication_role.
 -- The effect of a finding is one of these:
 --   ALL      nothing moves, and no old copy is deleted
@@ -10,18 +10,23 @@
 --   SILENCE  moves have to switch off the application's triggers and rules, and may
 WITH RECURSIVE parameter AS (
     SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id
-    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], mover text, may_silence boolean)
+    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean)
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
 ), member AS (
     SELECT g.*, c.relkind, c.relispartition, c.relnamespace, a.attnum AS key_number, a.atttypid AS key_type, a.attgenerated, a.attcollation
     FROM given g JOIN pg_class c ON c.oid = g.id LEFT JOIN pg_attribute a ON a.attrelid = g.id AND a.attname = g.key AND NOT a.attisdropped
-), part (root, id) AS (
-    SELECT id, id FROM member
+), shared_table AS (
+    SELECT name AS written, to_regclass(name) AS id FROM parameter, unnest(shared) name
+), receiving (root, id, is_shared) AS (
+    -- The tables into which a move inserts, with their partitions.
+    SELECT id, id, false FROM member UNION ALL SELECT id, id, true FROM shared_table WHERE id IS NOT NULL
     UNION ALL
-    SELECT p.root, i.id FROM part p, LATERAL (SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = p.id OFFSET 0) i (id)
+    SELECT p.root, i.id, p.is_shared FROM receiving p, LATERAL (SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = p.id OFFSET 0) i (id)
     WHERE pg_partition_root(p.id) IS NOT NULL
+), part AS (
+    SELECT root, id FROM receiving WHERE NOT is_shared
 ), staying AS (
     SELECT to_regclass(name) AS id FROM parameter, unnest(stay) name WHERE to_regclass(name) IS NOT NULL
 ), reference AS (
@@ -29,7 +34,7 @@ WITH RECURSIVE parameter AS (
         SELECT f.conrelid, f.confrelid, f.conkey, f.confkey, f.conpfeqop, f.confdeltype, coalesce(pg_partition_root(f.conrelid), f.conrelid::regclass) AS child,
             coalesce(pg_partition_root(f.confrelid), f.confrelid::regclass) AS parent
         FROM pg_constraint f WHERE f.contype = 'f' AND f.conparentid = 0) f
-    WHERE conrelid IN (SELECT id FROM part) OR confrelid IN (SELECT id FROM part)
+    WHERE conrelid IN (SELECT id FROM receiving) OR confrelid IN (SELECT id FROM part)
 ), link AS (
     -- Of the foreign keys to the parent, the one with the fewest columns counts.
     SELECT m.id, m.parent, coalesce(f.links, 0) AS links, f.conkey, f.conpfeqop FROM member m LEFT JOIN LATERAL (
@@ -49,7 +54,7 @@ WITH RECURSIVE parameter AS (
         WHEN t.typname IN ('uuid', 'citext') THEN t.typname::text END AS kind
     FROM key_base k JOIN pg_type t ON t.oid = k.type AND t.typtype <> 'd'
 ), contained (id, name, type) AS (
-    SELECT m.id, a.attname, a.atttypid FROM member m JOIN pg_attribute a ON a.attrelid = m.id AND a.attnum > 0 AND NOT a.attisdropped
+    SELECT r.id, a.attname, a.atttypid FROM receiving r JOIN pg_attribute a ON a.attrelid = r.id AND a.attnum > 0 AND NOT a.attisdropped WHERE r.id = r.root
     UNION
     SELECT c.id, c.name, inner_type FROM contained c, LATERAL (
         SELECT unnest(ARRAY[t.typbasetype, t.typelem] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
@@ -57,15 +62,17 @@ WITH RECURSIVE parameter AS (
     WHERE inner_type <> 0
 ), written AS (
     -- A foreign key's action runs a statement on the referencing table, even if that finds no row.
-    SELECT root, id, true AS has_rows FROM part
+    -- events has the bits of pg_trigger.tgtype: 4 for INSERT, 8 for DELETE and 16 for UPDATE.
+    SELECT root, id, true AS has_rows, CASE WHEN is_shared THEN 4 ELSE 28 END AS events FROM receiving
     UNION
-    SELECT child, conrelid, false FROM reference WHERE confdeltype NOT IN ('a', 'r') AND conrelid NOT IN (SELECT id FROM part)
+    SELECT child, conrelid, false, 28 FROM reference
+    WHERE confdeltype NOT IN ('a', 'r') AND conrelid NOT IN (SELECT id FROM part) AND confrelid IN (SELECT id FROM part)
 ), reaction AS (
     SELECT w.root, format('trigger %I of %s', t.tgname, w.root) AS what, t.tgenabled AS enabled, t.tgtype & 13 = 1 AS only_updates,
         format('ALTER TABLE %s ENABLE TRIGGER %I;', w.root, t.tgname) AS enabling, true AS is_trigger
     FROM written w JOIN pg_trigger t ON t.tgrelid = w.id JOIN pg_proc p ON p.oid = t.tgfoid
     WHERE (NOT t.tgisinternal OR t.tgparentid <> 0 AND p.proname !~ '^(RI_FKey_|unique_key_recheck)') -- before version 15, a partition's copy is internal
-        AND t.tgenabled <> 'D' AND t.tgtype & 28 <> 0 AND (w.has_rows OR t.tgtype & 1 = 0)
+        AND t.tgenabled <> 'D' AND t.tgtype & w.events <> 0 AND (w.has_rows OR t.tgtype & 1 = 0)
         AND p.pronamespace IS DISTINCT FROM to_regnamespace('foreshard_tables')
         -- A trigger stands aside if the documented condition is its WHEN clause, the first or last term of an AND there, or its function's first statement.
         AND pg_get_triggerdef(t.oid) !~ replace('WHEN \(@\) EXECUTE|WHEN \(\(@ AND | AND @\)\) EXECUTE', '@',
@@ -78,6 +85,8 @@ WITH RECURSIVE parameter AS (
 ), needed (id, privilege, columns, effect) AS (
     SELECT id, unnest('{SELECT, INSERT, UPDATE, DELETE}'::text[]), NULL::name, 'ALL' FROM member
     UNION
+    SELECT id, unnest('{SELECT, INSERT}'::text[]), NULL, 'MOVES' FROM shared_table
+    UNION
     SELECT parent, 'SELECT', NULL, 'MOVES' FROM reference WHERE parent NOT IN (SELECT id FROM member)
     UNION
     -- With the triggers, the checks of foreign keys are off. The move then locks the referenced rows itself, which takes this right.
@@ -87,13 +96,13 @@ WITH RECURSIVE parameter AS (
 ), called (id) AS (
     -- PostgreSQL asks for the right to each function in a check, an index, a generated column or the condition of a trigger, even if it does not run it.
     SELECT DISTINCT d.refobjid FROM (
-        SELECT 'pg_constraint'::regclass, o.oid, 0::oid FROM part p JOIN pg_constraint o ON o.conrelid = p.id WHERE o.contype = 'c'
+        SELECT 'pg_constraint'::regclass, o.oid, 0::oid FROM receiving p JOIN pg_constraint o ON o.conrelid = p.id WHERE o.contype = 'c'
         UNION ALL SELECT 'pg_constraint'::regclass, o.oid, 0 FROM contained c JOIN pg_constraint o ON o.contypid = c.type
-        UNION ALL SELECT 'pg_class'::regclass, i.indexrelid, 0 FROM part p JOIN pg_index i ON i.indrelid = p.id
-        UNION ALL SELECT 'pg_class'::regclass, id::oid, 0 FROM member -- generated columns before version 15
-        UNION ALL SELECT 'pg_attrdef'::regclass, o.oid, 0 FROM member m JOIN pg_attrdef o ON o.adrelid = m.id
+        UNION ALL SELECT 'pg_class'::regclass, i.indexrelid, 0 FROM receiving p JOIN pg_index i ON i.indrelid = p.id
+        UNION ALL SELECT 'pg_class'::regclass, id::oid, 0 FROM receiving -- generated columns before version 15
+        UNION ALL SELECT 'pg_attrdef'::regclass, o.oid, 0 FROM receiving m JOIN pg_attrdef o ON o.adrelid = m.id
             JOIN pg_attribute a ON a.attrelid = m.id AND a.attnum = o.adnum WHERE a.attgenerated <> ''
-        UNION ALL SELECT 'pg_trigger'::regclass, t.oid, t.tgfoid FROM part p JOIN pg_trigger t ON t.tgrelid = p.id WHERE t.tgqual IS NOT NULL AND t.tgenabled <> 'D'
+        UNION ALL SELECT 'pg_trigger'::regclass, t.oid, t.tgfoid FROM receiving p JOIN pg_trigger t ON t.tgrelid = p.id WHERE t.tgqual IS NOT NULL AND t.tgenabled <> 'D'
     ) o (class, id, trigger_function), LATERAL (
         SELECT refobjid FROM pg_depend WHERE classid = o.class AND objid = o.id AND refclassid = 'pg_proc'::regclass AND refobjid <> o.trigger_function OFFSET 0) d
 ), used AS (
@@ -165,14 +174,34 @@ UNION ALL
             WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = f.child AND attname = p.key AND p.key <> 'id') THEN format('add %s to tables:', f.child)
             ELSE format('add {table: %s, through: %s} to tables:', f.child, f.parent) END)
     FROM parameter p, reference f JOIN member m ON m.id = f.parent
-    WHERE f.child NOT IN (SELECT id FROM member UNION ALL SELECT id FROM staying)
+    WHERE f.child NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying)
+UNION ALL
+    SELECT 'MOVES', s.id, format('the shared table %s %s', coalesce(s.id::text, s.written), o.problem),
+        o.remedy || 'take it out of shared: and run foreshard tables install'
+    FROM shared_table s LEFT JOIN pg_class c ON c.oid = s.id, LATERAL (
+        SELECT 'does not exist', 'create it, or ' WHERE s.id IS NULL
+        UNION ALL
+        SELECT 'is a partition or takes part in INHERITS', '' WHERE c.relispartition
+            OR c.relkind = 'r' AND (c.relhassubclass AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = s.id) OR EXISTS (SELECT FROM pg_inherits WHERE inhrelid = s.id))
+        UNION ALL
+        SELECT 'has no primary key, so a move cannot tell which rows are missing', 'give it one, or '
+        WHERE s.id IS NOT NULL AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = s.id AND indisprimary)
+        UNION ALL
+        SELECT 'has a deferrable unique or exclusion constraint', 'make that NOT DEFERRABLE, or '
+        WHERE EXISTS (SELECT FROM receiving r JOIN pg_index i ON i.indrelid = r.id WHERE r.root = s.id AND NOT i.indimmediate)
+        UNION ALL
+        SELECT 'is in a table group, whose fence a copy would pass', ''
+        WHERE s.id IN (SELECT id FROM member) OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = s.id AND tgname = 'zz_foreshard_row')
+        UNION ALL
+        SELECT 'is filled by a subscription, which would stop at a row that a move has copied', ''
+        WHERE EXISTS (SELECT FROM receiving r JOIN pg_subscription_rel ON srrelid = r.id WHERE r.root = s.id)) o (problem, remedy)
 UNION ALL
     -- A column named id says nothing about customers.
     SELECT 'MOVES', c.oid, format('table %s has the column %s and is not in the group: its rows would stay behind', c.oid::regclass, p.key),
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', c.oid::regclass)
     FROM parameter p, pg_class c
     WHERE p.key <> 'id' AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relnamespace IN (SELECT relnamespace FROM member)
-        AND c.oid NOT IN (SELECT id FROM member UNION ALL SELECT id FROM staying UNION ALL SELECT unnest(ARRAY[child, parent]) FROM reference)
+        AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT unnest(ARRAY[child, parent]) FROM reference)
         AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name)
         AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
 UNION ALL
@@ -222,7 +251,7 @@ UNION ALL
 UNION ALL
     SELECT 'MOVES', NULL, format('%s cannot use schema %s', mover, t.typnamespace::regnamespace),
         format('GRANT USAGE ON SCHEMA %s TO %I;', t.typnamespace::regnamespace, mover)
-    FROM parameter, member m JOIN pg_attribute a ON a.attrelid = m.id AND a.attnum > 0 JOIN pg_type t ON t.oid = a.atttypid
+    FROM parameter, receiving m JOIN pg_attribute a ON a.attrelid = m.id AND a.attnum > 0 JOIN pg_type t ON t.oid = a.atttypid
     WHERE NOT has_schema_privilege(mover_id, t.typnamespace, 'USAGE')
 UNION ALL
     SELECT CASE WHEN pg_has_role(p.proowner, 'USAGE') THEN 'GRANT' ELSE 'MOVES' END, NULL,

@@ -30,6 +30,8 @@ $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.tables_of(p_group text, p_customer text)
 RETURNS TABLE (name text, columns text, condition text, header json) LANGUAGE sql AS $$
+    SELECT foreshard_tables.refuse('a large customer of a group with shared: tables needs an executor of this release; upgrade all executors')
+    WHERE foreshard_tables.shared_tables(p_group) <> '{}';
     SELECT foreshard_tables.fix_settings();
     SELECT foreshard_tables.require_unreferenced(p_group, p_customer, foreshard_tables.all_rows(p_group, p_customer));
     SELECT p.name, (foreshard_tables.row_format(p.name)).names, selection ->> p.name, json_build_object('definition', definition)

@@ -81,7 +81,7 @@ BEGIN
     EXCEPTION WHEN insufficient_privilege THEN
         v_may_silence := current_setting('session_replication_role') = 'replica';
     END;
-    RETURN (SELECT jsonb_build_object('key', g.key, 'stay', g.stay, 'mover', current_user, 'may_silence', v_may_silence, 'tables', (
+    RETURN (SELECT jsonb_build_object('key', g.key, 'stay', g.stay, 'shared', g.shared, 'mover', current_user, 'may_silence', v_may_silence, 'tables', (
             SELECT jsonb_agg(jsonb_build_object('name', m.name, 'key', m.key, 'through', m.parent)) FROM foreshard_tables.member m WHERE m.table_group = g.name))
         FROM foreshard_tables.table_group g WHERE g.name = p_group);
 END
@@ -97,7 +97,8 @@ DECLARE
 BEGIN
     BEGIN
         EXECUTE (SELECT coalesce('LOCK TABLE ' || string_agg(name, ', ' ORDER BY position) || ' IN ROW EXCLUSIVE MODE', 'SELECT')
-            FROM foreshard_tables.member WHERE table_group = p_group);
+            FROM (SELECT name, position FROM foreshard_tables.member WHERE table_group = p_group
+                UNION ALL SELECT unnest(foreshard_tables.shared_tables(p_group)), NULL WHERE NOT p_deletes) written);
     EXCEPTION WHEN syntax_error_or_access_rule_violation OR invalid_schema_name THEN
         v_unlocked := SQLERRM; -- the checks below have a better explanation
     END;
@@ -192,50 +193,21 @@ BEGIN
 END
 $$;
 
--- A query for the count and the checksum of the rows that selected rows reference and that do not move with them, by foreign key. Time stamps are left
--- out, since each region fills its shared tables at another moment. At the target, the old copy of another customer does not count, and the rows are
--- locked if no foreign key does that.
-CREATE OR REPLACE FUNCTION foreshard_tables.shared_query(p_group text, p_customer text, p_selection jsonb, p_at_target boolean) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (SELECT coalesce('SELECT jsonb_object_agg(name, jsonb_build_object(''count'', count, ''sum'', sum)) FILTER (WHERE count > 0) FROM ('
-        || string_agg(format($q$
-            SELECT %L AS name, count(*), sum(%s) FROM (SELECT DISTINCT %s FROM %s t WHERE %s) c,
-                LATERAL (SELECT * FROM %s p WHERE %s AND %s IS DISTINCT FROM %L %s OFFSET 0 %s) t$q$,
-            format('%s that %s (%s) references', f.parent, f.child, f.child_columns),
-            foreshard_tables.row_checksum((SELECT jsonb_object_agg(name, type) FROM foreshard_tables.table_columns(f.parent) WHERE NOT is_time)),
-            f.child_columns, f.child, p_selection ->> f.child, f.parent, f.matches, owner, p_customer,
-            CASE WHEN p_at_target AND f.to_member THEN format('AND NOT EXISTS (SELECT FROM foreshard_tables.owner o WHERE o.table_group = %L '
-                'AND o.customer = %s COLLATE "default" AND o.role NOT IN (''OWNER'', ''INHERIT''))', p_group, owner) END,
-            CASE WHEN p_at_target AND current_setting('session_replication_role') = 'replica' THEN 'FOR KEY SHARE' END), ' UNION ALL ' ORDER BY f.matches) || ') s',
-            'SELECT NULL::jsonb')
-        FROM foreshard_tables.foreign_keys(p_group) f, foreshard_tables.customer_of(p_group, f.parent, 'p') owner WHERE f.crosses AND p_selection ? f.child);
-END
-$$;
-
 -- What the target of a move has to match, for the selected rows at the source. STABLE: all of it is from the caller's snapshot.
 CREATE OR REPLACE FUNCTION foreshard_tables.evidence(p_group text, p_customer text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_shared jsonb;
 BEGIN
-    EXECUTE foreshard_tables.shared_query(p_group, p_customer, p_selection, false) INTO v_shared;
-    RETURN jsonb_build_object('manifest', foreshard_tables.manifest(p_selection), 'shared', coalesce(v_shared, '{}'));
+    RETURN jsonb_build_object('manifest', foreshard_tables.manifest(p_selection), 'shared', foreshard_tables.referenced_here(p_group, p_customer, p_selection));
 END
 $$;
 
 -- Refuses unless the selected rows here, and the rows that they reference, are what the source's evidence says.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_equal(p_group text, p_customer text, p_selection jsonb, p_evidence jsonb) RETURNS void
 LANGUAGE plpgsql AS $$
-DECLARE
-    v_shared jsonb;
 BEGIN
     PERFORM foreshard_tables.refuse(min(format('the copy of table %s differs from the source (%s rows here, %s there, compared by checksum); look for '
         'generated columns, types or triggers that differ between the partitions', key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'))))
     FROM jsonb_each(foreshard_tables.manifest(p_selection)) here FULL JOIN jsonb_each(p_evidence -> 'manifest') there USING (key)
     WHERE here.value IS DISTINCT FROM there.value;
-    EXECUTE foreshard_tables.shared_query(p_group, p_customer, p_selection, true) INTO v_shared;
-    PERFORM foreshard_tables.refuse(min(format('the rows of %s are missing or different at the target (%s here, %s at the source, compared by checksum); '
-        'make them the same in both partitions, or remove the reference', key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'))))
-    FROM jsonb_each(v_shared) here FULL JOIN jsonb_each(p_evidence -> 'shared') there USING (key) WHERE here.value IS DISTINCT FROM there.value;
+    PERFORM foreshard_tables.require_same_references(p_group, p_customer, p_selection, p_evidence -> 'shared');
 END
 $$;

@@ -42,6 +42,14 @@ BEGIN
 END
 $$;
 
+-- The same for the rows of shared tables that the selected ones reference.
+CREATE OR REPLACE FUNCTION foreshard_tables.read_shared(p_group text, p_selection jsonb, p_limit integer, p_bytes integer) RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN foreshard_tables.read_rows(foreshard_tables.with_shared(p_group, p_selection) - ARRAY(SELECT jsonb_object_keys(p_selection)), p_limit, p_bytes);
+END
+$$;
+
 -- A query for the rows of one table in the parameter $1, which read_rows() has returned. OFFSET 0: each array is parsed once, and not for each column.
 CREATE OR REPLACE FUNCTION foreshard_tables.unpacking(p_table text) RETURNS text LANGUAGE sql STABLE AS $$
     SELECT format('SELECT value::text[] AS foreshard_row FROM jsonb_array_elements_text($1 -> %L) OFFSET 0', p_table)
@@ -51,6 +59,14 @@ CREATE OR REPLACE FUNCTION foreshard_tables.insertion(p_table text, p_rows_query
 BEGIN
     RETURN (SELECT format('INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT %s FROM (%s) f', p_table, names, casts, p_rows_query)
         FROM foreshard_tables.row_format(p_table));
+END
+$$;
+
+-- The statements that insert the rows of these tables in the parameter $1.
+CREATE OR REPLACE FUNCTION foreshard_tables.insertions(p_group text, p_tables text[], p_rows jsonb) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(SELECT foreshard_tables.insertion(name, foreshard_tables.unpacking(name)) || foreshard_tables.unless_present(p_group, name)
+        FROM unnest(p_tables) name WHERE p_rows ? name);
 END
 $$;
 
@@ -154,13 +170,17 @@ BEGIN
 END
 $$;
 
--- The rows of a small customer with their evidence, from one snapshot; the result is null if there are more, or more bytes.
+-- The rows of a small customer and the shared rows that they need, with their evidence, from one snapshot; the result is null if there are more, or more bytes.
 CREATE OR REPLACE FUNCTION foreshard_tables.snapshot(p_group text, p_customer text, p_limit integer, p_bytes integer) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_selection jsonb := foreshard_tables.all_rows(p_group, p_customer);
     v_rows jsonb := foreshard_tables.read_rows(v_selection, p_limit, p_bytes);
 BEGIN
+    -- The shared rows of a large customer are not looked for. Those of a small one have limits of their own.
+    IF v_rows IS NOT NULL THEN
+        v_rows := v_rows || foreshard_tables.read_shared(p_group, v_selection, p_limit, p_bytes);
+    END IF;
     IF v_rows IS NULL THEN
         RETURN NULL;
     END IF;
@@ -220,9 +240,8 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.import_rows(p_group text, p_customer text, p_export jsonb) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.begin_arrival(p_group, p_customer, p_export -> 'definition');
-    PERFORM foreshard_tables.run_together(ARRAY(
-        SELECT foreshard_tables.insertion(name, foreshard_tables.unpacking(name)) FROM foreshard_tables.member
-        WHERE table_group = p_group AND p_export -> 'rows' ? name), p_export -> 'rows');
+    PERFORM foreshard_tables.run_together(foreshard_tables.insertions(p_group,
+        ARRAY(SELECT name FROM foreshard_tables.member WHERE table_group = p_group) || foreshard_tables.shared_tables(p_group), p_export -> 'rows'), p_export -> 'rows');
     PERFORM foreshard_tables.confirm_arrival(p_group, p_customer, p_export - 'rows');
 END
 $$;

@@ -23,7 +23,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.sweep_logs() RETURNS void LANGUAGE s
 $$;
 
 -- How the tables are copied here, parents first. Tables that reference each other have the same stage. COPY cannot write those, nor a table with
--- row-level security, so their rows are staged and then inserted together.
+-- row-level security, so their rows are staged and then inserted together. Shared tables come first, and are staged because some of their rows may be here.
 CREATE OR REPLACE FUNCTION foreshard_tables.copy_plan(p_group text) RETURNS TABLE (name text, stage bigint, is_staged boolean, copy_in text)
 LANGUAGE sql STABLE AS $$
     WITH RECURSIVE reference AS MATERIALIZED (
@@ -36,18 +36,27 @@ LANGUAGE sql STABLE AS $$
     FROM foreshard_tables.member m, LATERAL (
         SELECT count(*) FILTER (WHERE ancestor <> m.name), coalesce(bool_or(ancestor = m.name), false) OR row_security_active(m.name)
         FROM above WHERE above.name = m.name) a (stage, is_staged)
-    WHERE m.table_group = p_group ORDER BY a.stage, m.position
+    WHERE m.table_group = p_group
+    UNION ALL
+    SELECT name, -1, true, 'COPY foreshard_tables.staged FROM STDIN' FROM unnest(foreshard_tables.shared_tables(p_group)) name
+    ORDER BY 2, 1
 $$;
 
-CREATE OR REPLACE FUNCTION foreshard_tables.copy_out(p_group text, p_customer text, p_table text, p_staged boolean) RETURNS text LANGUAGE sql STABLE AS $$
-    SELECT format('COPY (SELECT %s FROM %s t WHERE %s) TO STDOUT', CASE WHEN p_staged THEN format('%L, %s', m.name, f.texts) ELSE f.names END, m.name,
-        foreshard_tables.rows_condition(m, p_customer))
-    FROM foreshard_tables.member m, foreshard_tables.row_format(m.name) f WHERE m.table_group = p_group AND m.name = p_table
+CREATE OR REPLACE FUNCTION foreshard_tables.copy_out(p_group text, p_customer text, p_table text, p_staged boolean) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT format('COPY (SELECT %s FROM %s t WHERE %s) TO STDOUT', CASE WHEN p_staged THEN format('%L, %s', p_table, f.texts) ELSE f.names END, p_table, condition)
+    FROM foreshard_tables.row_format(p_table) f, LATERAL (
+        SELECT foreshard_tables.rows_condition(m, p_customer) FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.name = p_table
+        UNION ALL
+        SELECT coalesce(foreshard_tables.with_shared(p_group, foreshard_tables.all_rows(p_group, p_customer)) ->> p_table, 'false')
+        WHERE p_table = ANY (foreshard_tables.shared_tables(p_group))) c (condition));
+END
 $$;
 
-CREATE OR REPLACE FUNCTION foreshard_tables.insert_staged() RETURNS void LANGUAGE sql AS $$
+CREATE OR REPLACE FUNCTION foreshard_tables.insert_staged(p_group text) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.run_together(ARRAY(
         SELECT foreshard_tables.insertion(name, format('SELECT foreshard_row FROM foreshard_tables.staged WHERE name = %L', name))
+            || foreshard_tables.unless_present(p_group, name)
         FROM (SELECT DISTINCT name FROM foreshard_tables.staged) s), NULL);
     DELETE FROM foreshard_tables.staged;
 $$;
@@ -106,7 +115,7 @@ END
 $$;
 
 -- The selection of the rows with these keys: those of the customer, or with p_anyones those of all customers. Statistics know nothing of rows that have just
--- arrived, so each key is looked up by itself (LATERAL with OFFSET 0). The conditions name the rows by their addresses, and hold until these are written.
+-- arrived, so each key is looked up by itself (LATERAL with OFFSET 0).
 CREATE OR REPLACE FUNCTION foreshard_tables.touched_rows(p_group text, p_customer text, p_keys jsonb, p_anyones boolean) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -118,15 +127,14 @@ BEGIN
         IF p_keys -> m.name = 'null' THEN
             v_condition := CASE WHEN p_anyones THEN 'true' ELSE foreshard_tables.rows_condition(m, p_customer) END;
         ELSE
-            EXECUTE (SELECT $q$SELECT format('t.ctid = ANY (%1$L::tid[]) AND ((t.tableoid, t.ctid) IN (SELECT * FROM unnest(%2$L::oid[], %1$L::tid[]))) IS TRUE',
-                    coalesce(array_agg(address), '{}'), coalesce(array_agg(part), '{}')) FROM ($q$ || string_agg(format($q$
+            EXECUTE (SELECT foreshard_tables.address_query(string_agg(format($q$
                     SELECT f.* FROM (SELECT value::text[] FROM jsonb_array_elements_text($1 -> %s -> 'values') OFFSET 0) k (r),
                         LATERAL (SELECT t.tableoid, t.ctid FROM %s t WHERE %s AND ($3 OR %s = $2) OFFSET 0) f (part, address)$q$,
                     l.place - 1, m.name, foreshard_tables.descendants(m, l.list ->> 'table', (
                         SELECT string_agg(format('t.%I %s k.r[%s]::%s', c.name, foreshard_tables.equals((l.list ->> 'table')::regclass, c.name), i.place, c.type), ' AND ')
                         FROM jsonb_array_elements_text(l.list -> 'columns') WITH ORDINALITY i (name, place)
                         JOIN foreshard_tables.table_columns(l.list ->> 'table') c USING (name))),
-                    foreshard_tables.customer_of(p_group, m.name, 't')), ' UNION ') || ') found'
+                    foreshard_tables.customer_of(p_group, m.name, 't')), ' UNION '))
                 FROM jsonb_array_elements(p_keys -> m.name) WITH ORDINALITY l (list, place))
             INTO v_condition USING p_keys -> m.name, p_customer, p_anyones;
         END IF;
@@ -158,7 +166,7 @@ BEGIN
         PERFORM foreshard_tables.refuse(format('table %s was written during the copy and has more than 20000 rows of the customer, which no primary key '
             'tells apart; give it one, let through: reference that of the parent, and run foreshard tables install', v_whole.name)) WHERE v_count > 20000;
     END LOOP;
-    v_rows := foreshard_tables.read_rows(v_selection, 1000000, 64 << 20);
+    v_rows := foreshard_tables.read_rows(v_selection, 1000000, 64 << 20) || foreshard_tables.read_shared(p_group, v_selection, 1000000, 64 << 20);
     PERFORM foreshard_tables.refuse('more than 64 MiB or a million rows were written during the copy; move the customer when it is less busy') WHERE v_rows IS NULL;
     -- A row may have come from another customer, or gone to one, without the rows that reference it.
     SELECT jsonb_object_agg(parent, v_keys -> parent) INTO v_referenced FROM foreshard_tables.foreign_keys(p_group) WHERE crosses AND v_keys ? parent;
@@ -232,6 +240,7 @@ BEGIN
     v_selection := foreshard_tables.touched_rows(p_group, p_customer, p_round -> 'keys', false);
     v_replaced := foreshard_tables.manifest(v_selection);
     SET CONSTRAINTS ALL DEFERRED;
+    PERFORM foreshard_tables.run_together(foreshard_tables.insertions(p_group, foreshard_tables.shared_tables(p_group), p_round -> 'rows'), p_round -> 'rows');
     v_statement := (SELECT 'WITH ' || string_agg(foreshard_tables.replacement(name, condition, place, name = ANY (v_in_place)), ', ')
             || ' SELECT ARRAY[' || string_agg(format('(SELECT %s::oid FROM u%s HAVING count(*) > 0)', name::regclass::oid, place), ', ') || ']'
         FROM jsonb_each_text(v_selection) WITH ORDINALITY s (name, condition, place));

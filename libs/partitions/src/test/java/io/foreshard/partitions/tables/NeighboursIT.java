@@ -144,12 +144,42 @@ class NeighboursIT {
                             + "' PUBLICATION everything WITH (create_slot = false, copy_data = false)");
             try {
                 moveWholly(B);
-                await(subscriber, "10");
+                await(subscriber, POSTS, "10");
                 moveWholly(A);
-                await(subscriber, "none");
+                await(subscriber, POSTS, "none");
             } finally {
                 Statements.run(subscriber, "DROP SUBSCRIPTION follower");
             }
+        }
+    }
+
+    @Test
+    void customersMoveBesideAReferenceTableThatIsReplicated() throws Exception {
+        regions.reset(false);
+        for (PartitionId id : TwoRegions.BOTH) {
+            regions.run(id, "CREATE TABLE plans (id int PRIMARY KEY); " + TABLES + "; ALTER TABLE posts ADD plan int REFERENCES plans");
+        }
+        regions.install(GROUP);
+        regions.asSuperuser(A, "CREATE PUBLICATION reference FOR TABLE plans");
+        regions.asSuperuser(B, "CREATE SUBSCRIPTION reference CONNECTION '" + address(A, "foreshard") + "' PUBLICATION reference");
+        try (Connection subscriber = regions.connect(B, "app")) {
+            regions.run(A, "INSERT INTO plans VALUES (1); INSERT INTO posts VALUES (1, 10, NULL, 1)");
+            await(subscriber, "SELECT count(*) FROM plans", "1");
+            moveWholly(B);
+            moveWholly(A);
+
+            regions.asSuperuser(B, "ALTER SUBSCRIPTION reference DISABLE");
+            await(subscriber, "SELECT count(pid) FROM pg_stat_subscription", "0");
+            regions.run(A, "INSERT INTO plans VALUES (2); UPDATE posts SET plan = 2");
+            String behind = regions.move("1", B).commit().orElseThrow();
+            assertTrue(behind.contains("Key (plan)=(2) is not present"), behind);
+
+            regions.install(SchemaCase.group("owner_id posts marks>posts +plans"));
+            String both = regions.move("1", B).commit().orElseThrow();
+            assertTrue(both.contains("plans is filled by a subscription"), both);
+        } finally {
+            regions.asSuperuser(B, "DROP SUBSCRIPTION reference");
+            regions.asSuperuser(A, "DROP PUBLICATION reference");
         }
     }
 
@@ -176,10 +206,10 @@ class NeighboursIT {
         }
     }
 
-    private static void await(Connection subscriber, String posts) throws Exception {
+    private static void await(Connection subscriber, String query, String value) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!TwoRegions.lastValue(subscriber, POSTS).equals(posts)) {
-            assertTrue(System.nanoTime() < deadline, "the subscriber does not get " + posts);
+        while (!TwoRegions.lastValue(subscriber, query).equals(value)) {
+            assertTrue(System.nanoTime() < deadline, "the subscriber does not answer " + query + " with " + value);
             TimeUnit.MILLISECONDS.sleep(50);
         }
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * --! case NAME                 begins a case; "privileged" in the name gives migrations the rights that need a superuser
- * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, or -NAME if it stays
+ * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, -NAME if it stays, or +NAME if it is shared
  * --! customer ID               whom to move; default 1
  * --! large                     from here on, every customer is copied as a large one
  * --! a|b|both [postgres]       the SQL that follows runs there, as the tables' owner or as a superuser
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * --! install                   check, and install whatever it says
  * --! verify                    what tables verify does
  * --! copy a|b, cutover, settle the three parts of a move; commit a|b is the first two
- * --! move a|b                  all three; the rows of both partitions together must stay the same
+ * --! move a|b                  all three; the rows of both partitions together must stay the same, but for copies of shared rows
  * </pre>
  */
 final class SchemaCase {
@@ -139,7 +139,11 @@ final class SchemaCase {
             assertEquals(Optional.empty(), whole.cleanUp());
             assertNotEquals(atTarget, regions.rows(to), "nothing has arrived");
         }
-        assertEquals(before, regions.rows());
+        // Shared rows that were copied along are in both partitions.
+        List<String> after = new ArrayList<>(regions.rows());
+        before.forEach(row -> assertTrue(after.remove(row), () -> row + " is gone"));
+        after.removeIf(row -> refusal.isEmpty() && before.contains(row) && group.shared().contains(row.substring(0, row.indexOf(' '))));
+        assertEquals(List.of(), after);
         return refusal;
     }
 
@@ -163,15 +167,16 @@ final class SchemaCase {
     private static TableGroupConfiguration group(List<String> words) {
         List<GroupedTable> tables = new ArrayList<>();
         List<String> stay = new ArrayList<>();
+        List<String> shared = new ArrayList<>();
         for (String word : words.subList(1, words.size())) {
             Matcher table = TABLE.matcher(word);
             if (table.matches()) {
                 tables.add(new GroupedTable(table.group(1), table.group(2), table.group(3)));
             } else {
-                stay.add(word.substring(1));
+                (word.startsWith("+") ? shared : stay).add(word.substring(1));
             }
         }
-        return new TableGroupConfiguration(TwoRegions.GROUP, words.get(0), tables, stay);
+        return new TableGroupConfiguration(TwoRegions.GROUP, words.get(0), tables, stay, shared);
     }
 
     static TableGroupConfiguration group(String line) {

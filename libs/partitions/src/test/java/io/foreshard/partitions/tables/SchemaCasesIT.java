@@ -29,7 +29,7 @@ class SchemaCasesIT {
 
     @TestFactory
     Stream<DynamicNode> aCustomerMovesExactlyOrIsRefused() {
-        return Stream.of("references", "levels", "triggers", "tables", "changes", "cooldown", "database")
+        return Stream.of("references", "levels", "shared", "triggers", "tables", "changes", "cooldown", "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
     }
 

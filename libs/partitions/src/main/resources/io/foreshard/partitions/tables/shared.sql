@@ -1,0 +1,98 @@
+-- The rows that a customer's rows reference and that are not the customer's. Every move compares them. Those of the tables under shared: are first copied
+-- to a target that lacks them; a move never changes or deletes one.
+
+-- Adds to a selection the rows of shared tables that it references, directly or through each other. Tables may reference each other in a circle, so this
+-- continues until no table gains a row. STABLE: the addresses are those of the caller's snapshot.
+CREATE OR REPLACE FUNCTION foreshard_tables.with_shared(p_group text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_shared text[] := foreshard_tables.shared_tables(p_group);
+    v_keys jsonb;
+    v_grown text[];
+    v_growing text[];
+    v_table text;
+    v_condition text;
+BEGIN
+    IF v_shared = '{}' THEN
+        RETURN p_selection;
+    END IF;
+    v_keys := (SELECT jsonb_agg(f) FROM foreshard_tables.foreign_keys(p_group) f WHERE f.parent = ANY (v_shared));
+    v_grown := ARRAY(SELECT jsonb_object_keys(p_selection));
+    WHILE v_grown <> '{}' LOOP
+        v_growing := '{}';
+        FOR v_table IN SELECT DISTINCT parent FROM jsonb_to_recordset(v_keys) f (child text, parent text) WHERE child = ANY (v_grown) LOOP
+            EXECUTE foreshard_tables.address_query((
+                SELECT 'SELECT DISTINCT * FROM (' || string_agg(format(
+                    'SELECT p.* FROM (SELECT DISTINCT %s FROM %s t WHERE %s) c, LATERAL (SELECT p.tableoid, p.ctid FROM %s p WHERE %s OFFSET 0) p',
+                    child_columns, child, p_selection ->> child, parent, matches), ' UNION ALL ') || ') referenced ORDER BY 1, 2'
+                FROM jsonb_to_recordset(v_keys) f (child text, parent text, child_columns text, matches text) WHERE parent = v_table AND p_selection ? child))
+            INTO v_condition;
+            IF v_condition IS DISTINCT FROM p_selection ->> v_table THEN
+                p_selection := p_selection || jsonb_build_object(v_table, v_condition);
+                v_growing := v_growing || v_table;
+            END IF;
+        END LOOP;
+        v_grown := v_growing;
+    END LOOP;
+    RETURN p_selection;
+END
+$$;
+
+-- The end of an INSERT into a table: a shared table keeps the rows that it has.
+CREATE OR REPLACE FUNCTION foreshard_tables.unless_present(p_group text, p_table text) RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((SELECT format(' ON CONFLICT ON CONSTRAINT %I DO NOTHING', conname) FROM pg_constraint
+        WHERE p_table = ANY (foreshard_tables.shared_tables(p_group)) AND conrelid = p_table::regclass AND contype = 'p'), '');
+END
+$$;
+
+-- A query for the count and the checksum of the rows that selected rows reference and that do not move with them, by foreign key. So that a refusal can name
+-- a row, rows has the checksum of each by the referencing value, unless there are more than 2,000. Time stamps are left out, since each region fills its
+-- tables at another moment. At the target, the old copy of another customer does not count, and the rows are locked if no foreign key does that.
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_query(p_group text, p_customer text, p_selection jsonb, p_at_target boolean) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT coalesce('SELECT jsonb_object_agg(name, to_jsonb(s) - ''name'') FILTER (WHERE count > 0) FROM ('
+        || string_agg(format($q$
+            SELECT %1$L AS name, count(*), sum(checksum),
+                CASE WHEN count(*) <= 2000 THEN jsonb_object_agg(value, checksum) FILTER (WHERE place <= 2000) END AS rows
+            FROM (SELECT ROW(c.*)::text, %2$s, row_number() OVER () FROM (SELECT DISTINCT %3$s FROM %4$s t WHERE %5$s) c,
+                LATERAL (SELECT * FROM %6$s p WHERE %7$s AND %8$s IS DISTINCT FROM %9$L %10$s OFFSET 0 %11$s) t) r (value, checksum, place)$q$,
+            format('%s that %s (%s) references', f.parent, f.child, f.child_columns),
+            foreshard_tables.row_checksum((SELECT jsonb_object_agg(name, type) FROM foreshard_tables.table_columns(f.parent) WHERE NOT is_time)),
+            f.child_columns, f.child, p_selection ->> f.child, f.parent, f.matches, owner, p_customer,
+            CASE WHEN p_at_target AND f.to_member THEN format('AND NOT EXISTS (SELECT FROM foreshard_tables.owner o WHERE o.table_group = %L '
+                'AND o.customer = %s COLLATE "default" AND o.role NOT IN (''OWNER'', ''INHERIT''))', p_group, owner) END,
+            CASE WHEN p_at_target AND current_setting('session_replication_role') = 'replica' THEN 'FOR KEY SHARE' END), ' UNION ALL ' ORDER BY f.matches) || ') s',
+            'SELECT NULL::jsonb')
+        FROM foreshard_tables.foreign_keys(p_group) f, foreshard_tables.customer_of(p_group, f.parent, 'p') owner WHERE f.crosses AND p_selection ? f.child);
+END
+$$;
+
+-- The result of that query, which includes what the selected rows reference through shared tables.
+CREATE OR REPLACE FUNCTION foreshard_tables.referenced_here(p_group text, p_customer text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_found jsonb;
+BEGIN
+    EXECUTE foreshard_tables.shared_query(p_group, p_customer, foreshard_tables.with_shared(p_group, p_selection), false) INTO v_found;
+    RETURN coalesce(v_found, '{}');
+END
+$$;
+
+-- Refuses unless the rows that the selected ones reference here are those that referenced_here() has found at the source.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_same_references(p_group text, p_customer text, p_selection jsonb, p_source jsonb) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_found jsonb;
+BEGIN
+    EXECUTE foreshard_tables.shared_query(p_group, p_customer, foreshard_tables.with_shared(p_group, p_selection), true) INTO v_found;
+    -- A row that differs can lead to other rows than at the source, so it comes before those that are missing.
+    PERFORM foreshard_tables.refuse((SELECT format('the rows of %s are missing or different at the target (%s here, %s at the source, compared by checksum)%s; %s',
+        key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'),
+        ': the row for ' || left(odd.value, 200) || CASE WHEN odd.is_missing THEN ' is missing' ELSE ' differs' END,
+        'make them the same in both partitions, or remove the reference')
+    FROM jsonb_each(v_found) here FULL JOIN jsonb_each(p_source) there USING (key) LEFT JOIN LATERAL (
+        SELECT r.key, here.value -> 'rows' -> r.key IS NULL FROM jsonb_each(nullif(there.value -> 'rows', 'null')) r
+        WHERE here.value -> 'rows' IS DISTINCT FROM 'null' AND r.value IS DISTINCT FROM here.value -> 'rows' -> r.key ORDER BY 2, 1 LIMIT 1) odd (value, is_missing) ON true
+    WHERE here.value - 'rows' IS DISTINCT FROM there.value - 'rows' ORDER BY odd.is_missing, key LIMIT 1));
+END
+$$;

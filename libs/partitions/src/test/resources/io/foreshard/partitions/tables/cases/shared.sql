@@ -1,0 +1,122 @@
+-- Tables outside the group whose rows a move copies along.
+
+--! case exactly the referenced rows are copied along, also through a circle, and stay at the source
+--! group owner_id plays +tracks +artists
+--! both
+CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
+CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
+CREATE TABLE tracks (id int PRIMARY KEY, artist int REFERENCES artists) PARTITION BY HASH (id);
+CREATE TABLE tracks_0 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 0); CREATE TABLE tracks_1 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE TABLE plays (owner_id int NOT NULL, id int PRIMARY KEY, track int REFERENCES tracks);
+--! a
+INSERT INTO artists VALUES (1, 'Ann', 2, NULL), (2, 'Bo', 3, NULL), (3, 'Cy', 1, 1), (4, 'Di', NULL, NULL), (5, 'Ed', NULL, NULL);
+INSERT INTO tracks VALUES (10, 1), (11, 1), (40, 4), (50, 5); INSERT INTO plays VALUES (1, 1, 10), (1, 2, 10), (1, 3, NULL), (2, 4, 50);
+--! install
+--! verify
+--! expect b null
+SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION ALL SELECT id FROM tracks) s;
+--! commit b
+--! settle
+--! expect b 1,2,3,10
+SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION ALL SELECT id FROM tracks) s;
+--! expect a 1,2,3,4,5,10,11,40,50
+SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION ALL SELECT id FROM tracks) s;
+--! move a
+
+--! case a large customer takes along the rows that it references during the copy
+--! group owner_id plays +tracks +artists
+--! both
+CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
+CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
+CREATE TABLE tracks (id int PRIMARY KEY, artist int REFERENCES artists) PARTITION BY HASH (id);
+CREATE TABLE tracks_0 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 0); CREATE TABLE tracks_1 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE TABLE plays (owner_id int NOT NULL, id int PRIMARY KEY, track int REFERENCES tracks);
+--! a
+INSERT INTO artists VALUES (1, 'Ann', 2, NULL), (2, 'Bo', 3, NULL), (3, 'Cy', 1, 1), (4, 'Di', NULL, NULL), (5, 'Ed', NULL, NULL);
+INSERT INTO tracks VALUES (10, 1), (11, 1), (40, 4), (50, 5); INSERT INTO plays VALUES (1, 1, 10), (1, 2, 10), (1, 3, NULL), (2, 4, 50);
+--! b
+INSERT INTO artists VALUES (4, 'Di', NULL, NULL);
+--! install
+--! large
+--! copy b
+--! a
+INSERT INTO artists VALUES (6, 'Flo', 4, NULL); INSERT INTO tracks VALUES (60, 6); INSERT INTO plays VALUES (1, 5, 60);
+--! cutover
+--! expect b 1,2,3,4,6,10,60
+SELECT string_agg(id::text, ',' ORDER BY id) FROM (SELECT id FROM artists UNION ALL SELECT id FROM tracks) s;
+
+--! case a row that differs stops the move, is named, and is not overwritten
+--! group owner_id plays +tracks +artists
+--! both
+CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
+CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
+CREATE TABLE tracks (id int PRIMARY KEY, artist int REFERENCES artists) PARTITION BY HASH (id);
+CREATE TABLE tracks_0 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 0); CREATE TABLE tracks_1 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE TABLE plays (owner_id int NOT NULL, id int PRIMARY KEY, track int REFERENCES tracks);
+--! a
+INSERT INTO artists VALUES (1, 'Ann', 2, NULL), (2, 'Bo', 3, NULL), (3, 'Cy', 1, 1), (4, 'Di', NULL, NULL), (5, 'Ed', NULL, NULL);
+INSERT INTO tracks VALUES (10, 1), (11, 1), (40, 4), (50, 5); INSERT INTO plays VALUES (1, 1, 10), (1, 2, 10), (1, 3, NULL), (2, 4, 50);
+--! b
+INSERT INTO artists VALUES (2, 'stranger', NULL, NULL);
+--! install
+--! move b: public.artists (teacher) references are missing or different at the target (1 here, 3 at the source, compared by checksum): the row for (2) differs
+--! large
+--! move b: the row for (2) differs
+--! b
+UPDATE artists SET id = 7, name = 'Bo';
+--! move b: Key (name)=(Bo) already exists
+--! b
+DELETE FROM artists; UPDATE labels SET name = 'other';
+--! move b: the rows of public.labels that public.artists (label) references
+
+--! case privileged moves run no trigger of a shared table, and check its foreign keys themselves
+--! group owner_id plays +tracks +artists
+--! both
+CREATE TABLE labels (id int PRIMARY KEY, name text); INSERT INTO labels VALUES (1, 'one');
+CREATE TABLE artists (id int PRIMARY KEY, name text UNIQUE, teacher int REFERENCES artists, label int REFERENCES labels);
+CREATE TABLE tracks (id int PRIMARY KEY, artist int REFERENCES artists) PARTITION BY HASH (id);
+CREATE TABLE tracks_0 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 0); CREATE TABLE tracks_1 PARTITION OF tracks FOR VALUES WITH (MODULUS 2, REMAINDER 1);
+CREATE TABLE plays (owner_id int NOT NULL, id int PRIMARY KEY, track int REFERENCES tracks);
+--! a
+INSERT INTO artists VALUES (1, 'Ann', 2, NULL), (2, 'Bo', 3, NULL), (3, 'Cy', 1, 1), (4, 'Di', NULL, NULL), (5, 'Ed', NULL, NULL);
+INSERT INTO tracks VALUES (10, 1), (11, 1), (40, 4), (50, 5); INSERT INTO plays VALUES (1, 1, 10), (1, 2, 10), (1, 3, NULL), (2, 4, 50);
+--! both
+CREATE FUNCTION shout() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.name := upper(NEW.name); RETURN NEW; END $$;
+CREATE TRIGGER shout BEFORE INSERT ON artists FOR EACH ROW EXECUTE FUNCTION shout();
+--! b
+DELETE FROM labels;
+--! install
+--! move b: the row for (1) is missing
+--! b
+INSERT INTO labels VALUES (1, 'one');
+--! commit b
+--! expect b Ann
+SELECT name FROM artists WHERE id = 1;
+
+--! case a table that cannot be copied along blocks
+--! group owner_id members +people
+--! both
+CREATE TABLE members (owner_id int PRIMARY KEY, person int);
+--! check: the shared table "people" does not exist
+--! both
+CREATE TABLE people (id int UNIQUE, favourite int REFERENCES members); ALTER TABLE members ADD FOREIGN KEY (person) REFERENCES people (id);
+--! check: people has no primary key
+--! both
+ALTER TABLE people ADD PRIMARY KEY (id);
+CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NEW; END $$;
+CREATE TRIGGER on_update BEFORE UPDATE OR DELETE ON people FOR EACH ROW EXECUTE FUNCTION pass();
+--! a
+INSERT INTO people VALUES (7); INSERT INTO members VALUES (1, 7); UPDATE people SET favourite = 1;
+--! install
+--! move b: a row of public.people that belongs to no customer references
+--! a
+UPDATE people SET favourite = NULL;
+--! move b
+--! a
+CREATE TRIGGER on_insert BEFORE INSERT ON people FOR EACH ROW EXECUTE FUNCTION pass();
+--! move a: trigger on_insert of people would run
+--! a
+DROP TRIGGER on_insert ON people; ALTER TABLE people ADD name text;
+--! move a: table public.people has the column name text only at the target
+--! group owner_id members
+--! check: the tables under shared: are other ones
