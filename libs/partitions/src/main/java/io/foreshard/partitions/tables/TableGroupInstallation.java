@@ -35,8 +35,16 @@ public final class TableGroupInstallation implements AutoCloseable {
             DELETE FROM foreshard_tables.table_group WHERE name = :group;
             """;
 
+    /** The schema stays if a view, a policy or a function of the application uses it, because those would be dropped with it. */
     private static final String DROP_UNUSED = """
-            DO $$ BEGIN IF NOT EXISTS (SELECT FROM foreshard_tables.table_group) THEN DROP SCHEMA foreshard_tables CASCADE; END IF; END $$;
+            DO $$ BEGIN
+                IF NOT EXISTS (SELECT FROM foreshard_tables.table_group) AND NOT EXISTS (
+                    SELECT FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
+                    WHERE d.deptype = 'n' AND o.identity !~ '(^| on )foreshard_tables[.]' AND (d.refclassid, d.refobjid) IN (
+                        SELECT tableoid, oid FROM pg_proc WHERE pronamespace = 'foreshard_tables'::regnamespace
+                        UNION ALL SELECT 'pg_class'::regclass, to_regclass('foreshard_tables.away')))
+                THEN DROP SCHEMA foreshard_tables CASCADE; END IF;
+            END $$;
             """;
 
     private static final String AWAY = """

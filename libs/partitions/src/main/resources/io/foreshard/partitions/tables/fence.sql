@@ -85,7 +85,10 @@ BEGIN
                 -- Only the partition in which customers start knows whether one is new, so no other may create it, even if a policy allows no other.
                 RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = coalesce(o.successor, o.left_for, nullif(g.home, g.partition), ''),
                     MESSAGE = format('customer %s of %s is not at home here', p_customer, p_group),
-                    HINT = format('Ask a sidecar for the home. If the customer is new, run: foreshard tables sign-up %s:%s --region REGION',
+                    HINT = format(CASE WHEN EXISTS (SELECT FROM foreshard_tables.away WHERE table_group = p_group AND customer = p_customer)
+                        THEN 'Ask a sidecar for the home. The old copy here goes after the cooldown. Until then, a statement about many customers needs '
+                            'WHERE foreshard_tables.is_home(%2$L, KEY), and a deletion that cascades into the old copy has to wait.'
+                        ELSE 'Ask a sidecar for the home. If the customer is new, run: foreshard tables sign-up %s:%s --region REGION' END,
                         p_customer, p_group);
             END IF;
         ELSIF g.has_policies THEN
@@ -105,6 +108,30 @@ BEGIN
     IF foreshard_tables.admit(p_group, foreshard_tables.spelling(p_group, p_customer)) IS NULL THEN
         RAISE invalid_text_representation USING MESSAGE = format('%L is no customer of %s: the key column cannot hold it', p_customer, p_group);
     END IF;
+END
+$$;
+
+-- For statements that write the rows of many customers: whether the fence accepts this customer's. A customer for whom it is true stays until the transaction
+-- ends, as after enter(). It is also true for a row without a customer. VOLATILE, so that it reads the role as it is after the wait for the lock.
+CREATE OR REPLACE FUNCTION foreshard_tables.is_home(p_group text, p_customer anycompatible) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp COST 1000 AS $$
+DECLARE
+    v_customer text COLLATE "default" := p_customer::text;
+BEGIN
+    IF v_customer IS NULL OR v_customer = current_setting('foreshard.entered_' || p_group, true) THEN
+        RETURN true;
+    END IF;
+    v_customer := foreshard_tables.spelling(p_group, v_customer);
+    IF v_customer IS NULL THEN
+        RETURN false;
+    END IF;
+    IF pg_advisory_xact_lock_shared(1179861074, foreshard_tables.slot(v_customer)) IS NULL THEN NULL; END IF;
+    IF EXISTS (SELECT FROM foreshard_tables.table_group g
+        LEFT JOIN foreshard_tables.owner o ON o.table_group = g.name AND o.customer = v_customer WHERE g.name = p_group
+            AND CASE coalesce(o.role, 'INHERIT') WHEN 'OWNER' THEN now() < o.arrived WHEN 'INHERIT' THEN g.home <> g.partition ELSE true END) THEN
+        RETURN false;
+    END IF;
+    RETURN foreshard_tables.admit(p_group, v_customer) IS NOT NULL;
 END
 $$;
 

@@ -45,19 +45,19 @@ BEGIN
 END
 $$;
 
--- Default privileges decide nothing here. Everybody may call enter() and the functions that run with the caller's own rights; the other functions that
+-- Default privileges decide nothing here. Everybody may call enter(), is_home() and the functions that run with the caller's own rights; the other functions that
 -- run with the owner's rights are for the role that migrations use.
 CREATE OR REPLACE FUNCTION foreshard_tables.grant_rights(p_mover text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_function record;
 BEGIN
-    FOR v_function IN SELECT oid::regprocedure AS id, NOT prosecdef OR proname = 'enter' AS is_open FROM pg_proc
+    FOR v_function IN SELECT oid::regprocedure AS id, NOT prosecdef OR proname IN ('enter', 'is_home') AS is_open FROM pg_proc
         WHERE pronamespace = 'foreshard_tables'::regnamespace AND proname !~ '^guard_.+_([0-9]+(_parent)?|truncate)$'
     LOOP
         EXECUTE format(CASE WHEN v_function.is_open THEN 'GRANT EXECUTE ON FUNCTION %s TO PUBLIC'
             ELSE 'REVOKE ALL ON FUNCTION %1$s FROM PUBLIC; GRANT EXECUTE ON FUNCTION %1$s TO %2$I' END, v_function.id, p_mover);
     END LOOP;
-    EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member TO %1$I;'
+    EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I;'
         ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged TO %1$I', p_mover);
 END

@@ -117,6 +117,44 @@ class NeighboursIT {
     }
 
     @Test
+    void aJobKeepsTheCustomersThatItFindsAtHomeAndSkipsThoseThatMove() throws SQLException {
+        install(false);
+        String job = "WITH j AS (UPDATE posts SET quotes = id WHERE foreshard_tables.is_home('g', owner_id) RETURNING 1) SELECT count(*) FROM j";
+        String away = "SELECT count(*) FROM foreshard_tables.away";
+        try (Connection application = regions.connect(A, "app")) {
+            Statements.run(application, "BEGIN; SELECT foreshard_tables.is_home('g', 1)");
+            assertTrue(regions.move("1", B).commit().orElseThrow().contains("open transaction"));
+            assertEquals("1", TwoRegions.lastValue(application, job + "; COMMIT"));
+        }
+        Move move = regions.move("1", B);
+        try (Connection early = regions.connect(B, "app")) {
+            assertEquals(Optional.empty(), move.copy().or(move::prepare));
+            for (PartitionId id : TwoRegions.BOTH) {
+                assertEquals("0", regions.run(id, job));
+                assertEquals("1", regions.run(id, away));
+            }
+            Statements.run(early, "BEGIN; SELECT 1");
+            move.release();
+            assertEquals("0", TwoRegions.lastValue(early, job + "; COMMIT"));
+            assertEquals("1", TwoRegions.lastValue(early, job));
+        }
+    }
+
+    @Test
+    void aRemovalKeepsTheViewsThatUseTheSchema() throws SQLException {
+        install(false);
+        String hasSchema = "SELECT to_regnamespace('foreshard_tables') IS NOT NULL";
+        regions.run(A, "CREATE VIEW visitors AS SELECT customer FROM foreshard_tables.away");
+        for (PartitionId id : TwoRegions.BOTH) {
+            try (TableGroupInstallation installation = regions.installation(id, GROUP)) {
+                installation.remove();
+            }
+        }
+        assertEquals("0", regions.run(A, "SELECT count(*) FROM visitors"));
+        assertEquals("f", regions.run(B, hasSchema));
+    }
+
+    @Test
     void aConsumerOfChangesGetsAMessageBeforeTheRowsOfAMove() throws SQLException {
         install(false);
         for (PartitionId id : TwoRegions.BOTH) {

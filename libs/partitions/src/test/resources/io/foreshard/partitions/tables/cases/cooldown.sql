@@ -135,3 +135,44 @@ ALTER TABLE orders DISABLE TRIGGER zz_foreshard_row; UPDATE orders SET state = '
 --! a
 DROP TABLE january; CREATE TABLE february (LIKE events); INSERT INTO february VALUES (1, 2, 12); ALTER TABLE events ATTACH PARTITION february FOR VALUES IN (2);
 --! settle: table public.events has rows of customer 1 that are not known
+
+--! case a job over all customers leaves old copies out, and a report counts each customer once
+--! group owner_id sessions
+--! both
+CREATE TABLE sessions (owner_id int, id int PRIMARY KEY, expired boolean);
+--! a
+INSERT INTO sessions VALUES (1, 10, true), (2, 20, true), (3, 30, false), (NULL, 40, true);
+--! install
+--! commit b
+--! expect a 2,3
+SELECT string_agg(owner_id::text, ',' ORDER BY id) FROM sessions s
+WHERE NOT EXISTS (SELECT FROM foreshard_tables.away WHERE table_group = 'g' AND customer = s.owner_id::text);
+--! expect b 0
+SELECT count(*) FROM foreshard_tables.away;
+--! refused a FS001
+DELETE FROM sessions WHERE expired;
+--! expect a 10,30
+GRANT SELECT, DELETE ON sessions TO writer; SET ROLE writer;
+DELETE FROM sessions WHERE expired AND foreshard_tables.is_home('g', owner_id); SELECT string_agg(id::text, ',' ORDER BY id) FROM sessions;
+--! expect b (t,f,f)
+SELECT (foreshard_tables.is_home('g', '01'), foreshard_tables.is_home('g', 2), foreshard_tables.is_home('g', 'x'));
+--! refused a 42704
+SELECT foreshard_tables.is_home('misspelt', 2);
+--! settle
+--! expect a 0
+SELECT count(*) FROM foreshard_tables.away;
+
+--! case the deletion of a shared row waits for the old copy that references it
+--! group owner_id members
+--! both
+CREATE TABLE people (id int PRIMARY KEY); INSERT INTO people VALUES (7);
+CREATE TABLE members (owner_id int, person int REFERENCES people ON DELETE CASCADE, PRIMARY KEY (owner_id, person));
+--! a
+INSERT INTO members VALUES (1, 7), (2, 7);
+--! install
+--! commit b
+--! refused a FS001
+DELETE FROM people;
+--! settle
+--! both
+DELETE FROM people;
