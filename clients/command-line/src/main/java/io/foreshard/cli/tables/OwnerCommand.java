@@ -15,7 +15,11 @@ import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Consumer;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.partitions.tables.SequenceSeparation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -41,16 +45,33 @@ abstract class OwnerCommand extends DeploymentCommand {
     private @Nullable Path passwordFile;
 
     void forEachPartition(BiConsumer<PartitionId, TableGroupInstallation> work) {
+        withPartitions(all -> all.forEach(work));
+    }
+
+    void withPartitions(Consumer<Map<PartitionId, TableGroupInstallation>> work) {
         ForeshardConfiguration configuration = deployment.configuration();
         TableGroupConfiguration tables = withOtherGroupsStaying(configuration, group(configuration, group));
-        for (PartitionConfiguration partition : partitions(configuration)) {
-            PartitionOptions options = ConfiguredPartitions.options(configuration, partition, deployment.region());
-            PartitionOptions asOwner =
-                    user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
-            try (TableGroupInstallation installation = new TableGroupInstallation(asOwner, tables, mover(partition))) {
-                work.accept(partition.id(), installation);
+        Map<PartitionId, TableGroupInstallation> all = new LinkedHashMap<>();
+        try {
+            for (PartitionConfiguration partition : partitions(configuration)) {
+                PartitionOptions options = ConfiguredPartitions.options(configuration, partition, deployment.region());
+                PartitionOptions asOwner =
+                        user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
+                all.put(partition.id(), new TableGroupInstallation(asOwner, tables, mover(partition)));
             }
+            work.accept(all);
+        } finally {
+            all.values().forEach(TableGroupInstallation::close);
         }
+    }
+
+    /** Separates a sequence and prints the result. */
+    void separate(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> partitions) {
+        separation.apply(partitions);
+        out().printf(
+                "ok      %s: sequence %s counts in steps of %d from above %,d, which leaves %,d numbers%n",
+                separation.remainders().keySet().stream().map(PartitionId::name).collect(Collectors.joining(", ")),
+                VisibleText.of(separation.sequence()), separation.step(), separation.floor(), separation.numbersLeft());
     }
 
     /** A table of another group was not forgotten, although it may have the same key column. */

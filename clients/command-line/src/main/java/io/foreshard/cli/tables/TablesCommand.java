@@ -8,7 +8,12 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.partitions.etcd.ShardMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.partitions.tables.SequenceSeparation;
+import io.foreshard.partitions.tables.TableGroupInstallation;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
@@ -21,6 +26,7 @@ import picocli.CommandLine.Option;
             SuggestCommand.class,
             TablesCommand.Check.class,
             TablesCommand.Install.class,
+            SequencesCommand.class,
             SignUpCommand.class,
             VerifyCommand.class,
             TablesCommand.Remove.class
@@ -30,35 +36,61 @@ public final class TablesCommand extends CommandGroup {
     @Command(
             name = "check",
             description =
-                    "Shows what keeps the rows from being migrated, each with the statement that helps. Changes nothing.")
+                    "Shows what keeps the rows from being migrated, each with the statement that helps. Changes nothing.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {
+                "0:Nothing BLOCKS. There may be warnings, and the group may be installed nowhere yet.",
+                "1:Something BLOCKS, or an error.",
+                "2:Wrong use."
+            })
     static final class Check extends OwnerCommand {
 
         @Override
         protected int run() {
             AtomicBoolean clear = new AtomicBoolean(check());
-            forEachPartition((id, installation) -> {
-                if (!installation.isInstalled()) {
-                    out().println("ok      " + id + ": not installed yet; run foreshard tables install");
-                    return;
-                }
-                Optional<String> fault = installation.fault();
-                if (fault.isPresent()) {
-                    clear.set(false);
-                    out().println("BLOCKS  " + id + ": " + fault.get());
-                    out().println("        run foreshard tables install");
-                } else {
-                    out().println("ok      " + id + ": installed");
-                }
+            withPartitions(partitions -> {
+                boolean anywhere = partitions.values().stream().anyMatch(TableGroupInstallation::isInstalled);
+                partitions.forEach((id, installation) -> {
+                    if (!anywhere) {
+                        out().println("ok      " + id + ": not installed yet; run foreshard tables install");
+                    } else if (!checkFence(id, installation)) {
+                        clear.set(false);
+                    }
+                });
             });
             return clear.get() ? 0 : 1;
+        }
+
+        /** Prints the state of the fence in one partition, and returns whether it is in order. */
+        private boolean checkFence(PartitionId id, TableGroupInstallation installation) {
+            Optional<String> fault = installation.isInstalled()
+                    ? installation.fault()
+                    : Optional.of("the group is installed in other partitions only, so this one accepts all customers");
+            if (fault.isPresent()) {
+                out().println("BLOCKS  " + id + ": " + fault.get());
+                out().println("        run foreshard tables install");
+            } else {
+                out().println("ok      " + id + ": installed");
+            }
+            return fault.isEmpty();
         }
     }
 
     @Command(
             name = "install",
             description =
-                    "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them.")
+                    "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them."
+                    + " The first installation in a partition also separates the sequences.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {
+                "0:Installed in all partitions, perhaps with warnings. With --dry-run nothing was checked.",
+                "1:Something BLOCKS and nothing was changed, or an error, after which you run it again.",
+                "2:Wrong use."
+            })
     static final class Install extends OwnerCommand {
+
+        @Option(names = "--keep-sequences", description = "Changes no sequence, even if partitions would give the same numbers")
+        private boolean keepSequences;
 
         @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
         private boolean dryRun;
@@ -67,6 +99,9 @@ public final class TablesCommand extends CommandGroup {
         protected int run() {
             if (!dryRun && !check()) {
                 throw new CommandFailure("nothing was installed: first correct what BLOCKS");
+            }
+            if (!keepSequences) {
+                withPartitions(this::separateSequences);
             }
             forEachPartition((id, installation) -> {
                 Optional<PartitionId> home = home(installation.group());
@@ -78,6 +113,24 @@ public final class TablesCommand extends CommandGroup {
                 }
             });
             return 0;
+        }
+
+        /** The sequences of a group that is installed everywhere are left alone: an upgrade is not to change them. */
+        private void separateSequences(Map<PartitionId, TableGroupInstallation> partitions) {
+            if (partitions.values().stream().allMatch(TableGroupInstallation::isInstalled)) {
+                return;
+            }
+            for (SequenceSeparation separation : SequenceSeparation.plan(partitions, OptionalInt.empty())) {
+                String name = VisibleText.of(separation.sequence());
+                if (dryRun) {
+                    out().println("-- sequence " + name + " is not separated by this script: run foreshard tables sequences");
+                } else if (separation.isAmple()) {
+                    separate(separation, partitions);
+                } else {
+                    out().printf("WARNING sequence %s was not changed: steps of %d would leave only %,d numbers%n", name, separation.step(), separation.numbersLeft());
+                    out().println("        make it a bigint or choose a smaller --step, and run foreshard tables sequences");
+                }
+            }
         }
 
         /** Where the group was adopted, if it was. */

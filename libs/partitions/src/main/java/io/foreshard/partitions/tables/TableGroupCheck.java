@@ -3,8 +3,6 @@ package io.foreshard.partitions.tables;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.tables.Finding.Severity;
 import io.foreshard.partitions.tables.TableSurvey.Column;
-import io.foreshard.partitions.tables.TableSurvey.Sequence;
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,12 +12,6 @@ import java.util.TreeMap;
 
 /** Checks the tables of a group in all partitions: each by itself, and their columns and sequences against each other. For one thread. */
 public final class TableGroupCheck {
-
-    /** Numbers that the application may use up while the partitions are changed one after the other. */
-    private static final long HEADROOM = 10_000;
-
-    /** Sequences that start this far apart are taken for ranges that were handed out on purpose. */
-    private static final double SEPARATE_RANGES = 1e8;
 
     private final Map<PartitionId, List<Finding>> own = new LinkedHashMap<>();
     private final Map<PartitionId, List<Column>> columns = new LinkedHashMap<>();
@@ -65,42 +57,14 @@ public final class TableGroupCheck {
                 .toList();
     }
 
-    /** All partitions take turns, above the highest number that any of them has given: those rows may arrive. */
     private static List<Finding> collision(PartitionId id, Map<PartitionId, Sequence> same) {
         Sequence here = same.get(id);
-        List<Sequence> all = List.copyOf(same.values());
-        // Each one collides with itself.
-        if (here == null
-                || all.stream()
-                        .allMatch(one -> all.stream()
-                                        .filter(other -> collide(one, other))
-                                        .count()
-                                == 1)) {
+        if (here == null || !Sequence.collide(same.values())) {
             return List.of();
         }
-        long above = all.stream().mapToLong(Sequence::last).max().orElseThrow() + HEADROOM;
-        String remedy =
-                "ALTER SEQUENCE %1$s INCREMENT BY %3$s; SELECT setval('%2$s', (greatest(nextval('%2$s'), %4$s) / %3$s + 1) * %3$s + %5$s);"
-                        .formatted(
-                                here.name(),
-                                here.name().replace("'", "''"),
-                                all.size(),
-                                above,
-                                List.copyOf(same.keySet()).indexOf(id));
         return List.of(new Finding(
                 Severity.WARNING,
-                "sequence " + here.name()
-                        + " gives the same numbers in several partitions, so inserts fail after a move",
-                remedy));
-    }
-
-    private static boolean collide(Sequence one, Sequence other) {
-        long step = BigInteger.valueOf(one.increment())
-                .gcd(BigInteger.valueOf(other.increment()))
-                .longValue();
-        return one.min() <= other.max()
-                && other.min() <= one.max()
-                && Math.abs((double) one.start() - other.start()) < SEPARATE_RANGES
-                && Math.floorMod(one.last(), step) == Math.floorMod(other.last(), step);
+                "sequence " + here.name() + " gives the same numbers in several partitions, so inserts fail after a move",
+                "run foreshard tables sequences, unless the first installation in a partition separates it"));
     }
 }

@@ -124,6 +124,10 @@ public final class TableGroupInstallation implements AutoCloseable {
         return pool.read(connection -> TableSurvey.of(connection, TableSurvey.settings(connection, group, mover)));
     }
 
+    List<Sequence> sequences() {
+        return pool.read(connection -> TableSurvey.sequences(connection, TableSurvey.settings(connection, group, mover)));
+    }
+
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */
     public void settle(PartitionId home) {
         write("SELECT foreshard_tables.settle(?, ?)", group.name(), home.name());
@@ -169,7 +173,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                 successor);
     }
 
-    private void write(String sql, @Nullable Object... arguments) {
+    void write(String sql, @Nullable Object... arguments) {
         pool.write(connection -> PostgresPool.transaction(connection, unused -> {
             Statements.run(connection, LOCK_TIMEOUT);
             Statements.call(connection, sql, arguments);

@@ -45,12 +45,20 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             FROM given JOIN pg_attribute a ON a.attrelid = id AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
             """;
 
-    /** Those that the tables own, and those in the defaults of their columns. */
+    /** Those that the tables own, and those in the defaults of their columns, each with a query for its position and the highest number in an index. */
     private static final String SEQUENCES = GIVEN + """
-            SELECT seqrelid::regclass::text, seqstart, seqincrement, seqmin, seqmax FROM pg_sequence
-            WHERE has_table_privilege(seqrelid, 'SELECT') AND seqrelid IN (
-                SELECT objid FROM pg_depend JOIN given ON refobjid = id WHERE classid = 'pg_class'::regclass
-                UNION SELECT refobjid FROM pg_depend JOIN pg_attrdef a ON a.oid = objid JOIN given ON adrelid = id WHERE classid = 'pg_attrdef'::regclass)
+            , fed (sequence, relation, number) AS (
+                SELECT objid, id, refobjsubid FROM pg_depend JOIN given ON refobjid = id WHERE classid = 'pg_class'::regclass
+                UNION SELECT refobjid, id, adnum FROM pg_depend JOIN pg_attrdef a ON a.oid = objid JOIN given ON adrelid = id WHERE classid = 'pg_attrdef'::regclass)
+            SELECT seqrelid::regclass::text, seqstart, seqincrement, seqmin, seqmax,
+                format('SELECT last_value, is_called, greatest(last_value%s) FROM %s', (
+                    SELECT string_agg(format(', (SELECT max(%I) FROM %s)', attname, relation), '')
+                    FROM fed JOIN pg_attribute ON attrelid = relation AND attnum = number
+                    WHERE sequence = seqrelid AND atttypid = ANY ('{int2, int4, int8}'::regtype[]) AND has_table_privilege(relation, 'SELECT')
+                        AND NOT row_security_active(relation)
+                        AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL)),
+                    seqrelid::regclass)
+            FROM pg_sequence WHERE has_table_privilege(seqrelid, 'SELECT') AND seqrelid IN (SELECT sequence FROM fed)
             """;
 
     /** Each comes with a query for a row that breaks it. From PostgreSQL 18 on, NOT NULL can be one, and a check may not be enforced at all. */
@@ -62,8 +70,6 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             """;
 
     record Column(String table, String nameAndType) {}
-
-    record Sequence(String name, long start, long last, long increment, long min, long max) {}
 
     private record Unvalidated(String table, String constraint, String violationQuery) {}
 
@@ -87,7 +93,11 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
         return new TableSurvey(
                 findings,
                 Statements.list(connection, COLUMNS, row -> new Column(row.getString(1), row.getString(2)), settings),
-                Statements.list(connection, SEQUENCES, row -> sequence(connection, row), settings));
+                sequences(connection, settings));
+    }
+
+    static List<Sequence> sequences(Connection connection, String settings) throws SQLException {
+        return Statements.list(connection, SEQUENCES, row -> sequence(connection, row), settings);
     }
 
     /** The group as JSON, in the form that {@code obstacles.sql} describes. */
@@ -149,7 +159,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
     }
 
     private static Sequence sequence(Connection connection, ResultSet row) throws SQLException {
-        long last = Statements.one(connection, "SELECT last_value FROM " + row.getString(1), value -> value.getLong(1));
-        return new Sequence(row.getString(1), row.getLong(2), last, row.getLong(3), row.getLong(4), row.getLong(5));
+        return Statements.one(connection, row.getString(6), position -> new Sequence(
+                row.getString(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5), position.getLong(1), position.getBoolean(2), position.getLong(3)));
     }
 }

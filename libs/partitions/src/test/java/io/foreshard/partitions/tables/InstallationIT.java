@@ -121,7 +121,7 @@ class InstallationIT {
     void sequencesContinueAboveTheNumbersOfEveryPartition() throws SQLException {
         shops.execute(EU, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 RESTART WITH 500000");
         shops.separateSequences();
-        String next = "SELECT n % 2, n > 500000 FROM nextval('order_lines_number_seq') n";
+        String next = "SELECT n % 16, n > 500000 FROM nextval('order_lines_number_seq') n";
         assertEquals(List.of("(0,t)"), shops.rows(EU, next));
         assertEquals(List.of("(1,t)"), shops.rows(US, next));
         assertTrue(shops.findings().keySet().stream()

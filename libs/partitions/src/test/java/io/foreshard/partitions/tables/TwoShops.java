@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Two PostgreSQL servers with the tables of a shop, owned by a role of their own; all customers begin in the first one. */
 final class TwoShops implements AutoCloseable {
@@ -77,12 +79,13 @@ final class TwoShops implements AutoCloseable {
         return check.findings();
     }
 
-    /** As the check advises. */
-    void separateSequences() throws SQLException {
-        for (var finding : findings().entrySet()) {
-            if (finding.getKey().remedy().startsWith("ALTER SEQUENCE")) {
-                execute(finding.getValue().get(0), finding.getKey().remedy());
-            }
+    void separateSequences() {
+        try (TableGroupInstallation eu = installation(EU);
+                TableGroupInstallation us = installation(US)) {
+            Map<PartitionId, TableGroupInstallation> both = new LinkedHashMap<>();
+            both.put(EU, eu);
+            both.put(US, us);
+            SequenceSeparation.plan(both, OptionalInt.empty()).forEach(separation -> separation.apply(both));
         }
     }
 
