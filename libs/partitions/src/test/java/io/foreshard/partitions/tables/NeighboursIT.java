@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import static io.foreshard.partitions.tables.TwoRegions.A;
 import static io.foreshard.partitions.tables.TwoRegions.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.TableGroupConfiguration;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -98,6 +100,32 @@ class NeighboursIT {
             }
             application.commit();
             return deletion.get().orElse("deleted");
+        }
+    }
+
+    @Test
+    void aWriteFarBelowTheCustomerFollowsAndHoldsEveryRowAboveIt() throws Exception {
+        regions.reset(false);
+        for (PartitionId id : TwoRegions.BOTH) {
+            regions.run(id, TABLES + "; ALTER TABLE marks ADD id int UNIQUE; CREATE TABLE stars (mark int REFERENCES marks (id))");
+        }
+        regions.run(A, "INSERT INTO posts VALUES (1, 10), (3, 30); INSERT INTO marks VALUES (10, 100)");
+        regions.install(SchemaCase.group("owner_id posts marks>posts stars>marks"));
+        try (Connection giver = regions.connect(A, "app");
+                Connection writer = regions.connect(A, "app")) {
+            Statements.run(giver, "BEGIN; INSERT INTO posts VALUES (2, 20); UPDATE marks SET post = 20");
+            FutureTask<String> write = new FutureTask<>(() ->
+                    TwoRegions.lastValue(writer, "BEGIN; INSERT INTO stars VALUES (100); SHOW foreshard.entered_g"));
+            new Thread(write).start();
+            await(giver, "SELECT count(*) FROM pg_locks WHERE NOT granted", "1");
+            Statements.run(giver, "COMMIT");
+            assertEquals("2", write.get());
+
+            assertTrue(regions.move("2", B).commit().orElseThrow().contains("open transaction"));
+            for (String gift : List.of("UPDATE marks SET post = 30", "UPDATE posts SET owner_id = 3 WHERE id = 20")) {
+                SQLException waits = assertThrows(SQLException.class, () -> regions.run(A, "SET lock_timeout = '50ms'; " + gift));
+                assertEquals("55P03", waits.getSQLState());
+            }
         }
     }
 
@@ -244,10 +272,10 @@ class NeighboursIT {
         }
     }
 
-    private static void await(Connection subscriber, String query, String value) throws Exception {
+    private static void await(Connection connection, String query, String value) throws Exception {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!TwoRegions.lastValue(subscriber, query).equals(value)) {
-            assertTrue(System.nanoTime() < deadline, "the subscriber does not answer " + query + " with " + value);
+        while (!TwoRegions.lastValue(connection, query).equals(value)) {
+            assertTrue(System.nanoTime() < deadline, "the database does not answer " + query + " with " + value);
             TimeUnit.MILLISECONDS.sleep(50);
         }
     }
