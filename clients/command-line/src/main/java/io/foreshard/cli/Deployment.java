@@ -8,6 +8,7 @@ import io.foreshard.operations.Operations;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.schemas.codec.Topic;
@@ -61,6 +62,10 @@ public final class Deployment {
 
     public AsyncPartitionStore store(PartitionConfiguration partition) {
         return Servers.openStore(configuration(), partition, region());
+    }
+
+    public PartitionOptions options(PartitionConfiguration partition) {
+        return Servers.options(configuration(), partition, region());
     }
 
     public TopicReading reading(Topic topic) {

@@ -131,9 +131,13 @@ public final class Servers implements AutoCloseable {
     /** Opens a store for an operator; the caller closes it. */
     public static AsyncPartitionStore openStore(
             ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
-        return PartitionStores.open(ConfiguredPartitions.options(configuration, partition, from)
-                .withMaximumConnections(2)
-                .withTimeouts(PATIENT));
+        return PartitionStores.open(options(configuration, partition, from).withMaximumConnections(2));
+    }
+
+    /** How a command reaches a partition. */
+    public static PartitionOptions options(
+            ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
+        return ConfiguredPartitions.options(configuration, partition, from).withTimeouts(PATIENT);
     }
 
     /** Asks the cache of a region whether it works, and returns what was found. */

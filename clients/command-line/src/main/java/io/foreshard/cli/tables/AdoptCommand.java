@@ -9,7 +9,6 @@ import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.tables.TableGroupInstallation;
@@ -74,7 +73,7 @@ public final class AdoptCommand extends DeploymentCommand {
             installations.put(
                     one.id(),
                     new TableGroupInstallation(
-                            ConfiguredPartitions.options(configuration, one, deployment.region()),
+                            deployment.options(one),
                             tables,
                             OwnerCommand.mover(one)));
         }

@@ -8,7 +8,6 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding;
 import io.foreshard.partitions.tables.TableGroupCheck;
@@ -54,7 +53,7 @@ abstract class OwnerCommand extends DeploymentCommand {
         Map<PartitionId, TableGroupInstallation> all = new LinkedHashMap<>();
         try {
             for (PartitionConfiguration partition : partitions(configuration)) {
-                PartitionOptions options = ConfiguredPartitions.options(configuration, partition, deployment.region());
+                PartitionOptions options = deployment.options(partition);
                 PartitionOptions asOwner =
                         user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
                 all.put(partition.id(), new TableGroupInstallation(asOwner, tables, mover(partition)));

@@ -7,7 +7,6 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.tables.GroupSuggestion;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ final class SuggestCommand extends DeploymentCommand {
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure("table groups need a partition of kind postgres"));
         GroupSuggestion suggestion = GroupSuggestion.of(
-                ConfiguredPartitions.options(configuration, chosen, deployment.region()), root, Optional.ofNullable(column));
+                deployment.options(chosen), root, Optional.ofNullable(column));
         SuggestionText.lines(group, suggestion).forEach(out()::println);
         return 0;
     }

@@ -3,7 +3,6 @@ package io.foreshard.cli.tables;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
-import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.CustomerVerification;
 import io.foreshard.partitions.tables.CustomerVerification.Report;
@@ -28,7 +27,7 @@ final class VerifyCommand extends DeploymentCommand {
     protected int run() {
         ForeshardConfiguration configuration = deployment.configuration();
         List<PartitionOptions> partitions = OwnerCommand.partitions(configuration).stream()
-                .map(partition -> ConfiguredPartitions.options(configuration, partition, deployment.region()))
+                .map(partition -> deployment.options(partition))
                 .toList();
         boolean clear = true;
         boolean found = false;
