@@ -71,11 +71,7 @@ public final class AdoptCommand extends DeploymentCommand {
         Map<PartitionId, TableGroupInstallation> installations = new LinkedHashMap<>();
         for (PartitionConfiguration one : OwnerCommand.partitions(configuration)) {
             installations.put(
-                    one.id(),
-                    new TableGroupInstallation(
-                            deployment.options(one),
-                            tables,
-                            OwnerCommand.mover(one)));
+                    one.id(), new TableGroupInstallation(deployment.options(one), tables, OwnerCommand.mover(one)));
         }
         return installations;
     }

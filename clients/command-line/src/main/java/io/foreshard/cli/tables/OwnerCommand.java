@@ -10,18 +10,18 @@ import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding;
+import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
+import io.foreshard.runtime.VisibleText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Consumer;
-import io.foreshard.runtime.VisibleText;
-import io.foreshard.partitions.tables.SequenceSeparation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,9 +68,14 @@ abstract class OwnerCommand extends DeploymentCommand {
     void separate(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> partitions) {
         separation.apply(partitions);
         out().printf(
-                "ok      %s: sequence %s counts in steps of %d from above %,d, which leaves %,d numbers%n",
-                separation.remainders().keySet().stream().map(PartitionId::name).collect(Collectors.joining(", ")),
-                VisibleText.of(separation.sequence()), separation.step(), separation.floor(), separation.numbersLeft());
+                        "ok      %s: sequence %s counts in steps of %d from above %,d, which leaves %,d numbers%n",
+                        separation.remainders().keySet().stream()
+                                .map(PartitionId::name)
+                                .collect(Collectors.joining(", ")),
+                        VisibleText.of(separation.sequence()),
+                        separation.step(),
+                        separation.floor(),
+                        separation.numbersLeft());
     }
 
     /** A table of another group was not forgotten, although it may have the same key column. */

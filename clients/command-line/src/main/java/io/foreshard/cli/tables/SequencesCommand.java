@@ -17,7 +17,9 @@ final class SequencesCommand extends OwnerCommand {
     @Option(
             names = "--step",
             paramLabel = "N",
-            description = "Increment, and so the number of partitions that there is room for; default: the present one if that is enough, otherwise " + SequenceSeparation.DEFAULT_STEP)
+            description =
+                    "Increment, and so the number of partitions that there is room for; default: the present one if that is enough, otherwise "
+                            + SequenceSeparation.DEFAULT_STEP)
     private @Nullable Integer step;
 
     @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
@@ -26,14 +28,18 @@ final class SequencesCommand extends OwnerCommand {
     @Override
     protected int run() {
         withPartitions(partitions -> {
-            List<SequenceSeparation> plan = SequenceSeparation.plan(partitions, step == null ? OptionalInt.empty() : OptionalInt.of(step));
+            List<SequenceSeparation> plan =
+                    SequenceSeparation.plan(partitions, step == null ? OptionalInt.empty() : OptionalInt.of(step));
             plan.forEach(SequencesCommand::requireRoom);
             if (plan.isEmpty()) {
-                out().println((dryRun ? "-- " : "") + "no sequence of the group gives the same numbers in two partitions");
+                out().println((dryRun ? "-- " : "")
+                        + "no sequence of the group gives the same numbers in two partitions");
             }
             for (SequenceSeparation separation : plan) {
                 if (dryRun) {
-                    separation.statements().forEach((id, sql) -> out().println("-- partition " + id + "\nBEGIN; " + sql + " COMMIT;"));
+                    separation
+                            .statements()
+                            .forEach((id, sql) -> out().println("-- partition " + id + "\nBEGIN; " + sql + " COMMIT;"));
                 } else {
                     separate(separation, partitions);
                 }
@@ -44,8 +50,8 @@ final class SequencesCommand extends OwnerCommand {
 
     private static void requireRoom(SequenceSeparation separation) {
         if (separation.numbersLeft() == 0) {
-            throw new CommandFailure("nothing was changed: sequence " + separation.sequence() + " has no numbers above " + separation.floor()
-                    + " in some partition; let it count upwards, as a bigint without a MAXVALUE");
+            throw new CommandFailure("nothing was changed: sequence " + separation.sequence() + " has no numbers above "
+                    + separation.floor() + " in some partition; let it count upwards, as a bigint without a MAXVALUE");
         }
     }
 }

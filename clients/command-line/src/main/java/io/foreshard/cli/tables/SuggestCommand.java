@@ -23,28 +23,39 @@ final class SuggestCommand extends DeploymentCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Name for the new table group")
     private String group = "";
 
-    @Option(names = "--root", required = true, paramLabel = "TABLE", description = "Table that has one row for each customer")
+    @Option(
+            names = "--root",
+            required = true,
+            paramLabel = "TABLE",
+            description = "Table that has one row for each customer")
     private String root = "";
 
-    @Option(names = "--column", paramLabel = "COLUMN", description = "Column of that table that holds the customer; default: its primary key")
+    @Option(
+            names = "--column",
+            paramLabel = "COLUMN",
+            description = "Column of that table that holds the customer; default: its primary key")
     private @Nullable String column;
 
-    @Option(names = "--partition", paramLabel = "PARTITION", description = "Partition that has the tables; default: the first of kind postgres, by name")
+    @Option(
+            names = "--partition",
+            paramLabel = "PARTITION",
+            description = "Partition that has the tables; default: the first of kind postgres, by name")
     private @Nullable String partition;
 
     @Override
     protected int run() {
         if (!TableGroupConfiguration.isName(group)) {
-            throw wrongUse("GROUP has lower-case letters, digits and underscores, at most 40; '" + group + "' does not");
+            throw wrongUse(
+                    "GROUP has lower-case letters, digits and underscores, at most 40; '" + group + "' does not");
         }
         ForeshardConfiguration configuration = deployment.configuration();
-        Optional<PartitionId> wanted = Optional.ofNullable(partition).map(name -> Deployment.known(configuration, name));
+        Optional<PartitionId> wanted =
+                Optional.ofNullable(partition).map(name -> Deployment.known(configuration, name));
         PartitionConfiguration chosen = OwnerCommand.partitions(configuration).stream()
                 .filter(one -> wanted.isEmpty() || wanted.get().equals(one.id()))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure("table groups need a partition of kind postgres"));
-        GroupSuggestion suggestion = GroupSuggestion.of(
-                deployment.options(chosen), root, Optional.ofNullable(column));
+        GroupSuggestion suggestion = GroupSuggestion.of(deployment.options(chosen), root, Optional.ofNullable(column));
         SuggestionText.lines(group, suggestion).forEach(out()::println);
         return 0;
     }

@@ -61,7 +61,9 @@ final class SuggestionText {
                     .allMatch(GroupedTable::isName)) {
                 lines.add("      - " + item(table));
             } else {
-                comment("      ", "DECIDE " + item(table) + ": Rename it. Names here have letters, digits and underscores.");
+                comment(
+                        "      ",
+                        "DECIDE " + item(table) + ": Rename it. Names here have letters, digits and underscores.");
             }
         }
     }

@@ -47,7 +47,13 @@ record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
      * @param cascades whether the child is deleted with its parent
      * @param unique whether a parent row has at most one child
      */
-    record ForeignKey(String child, List<String> columns, String parent, List<String> parentColumns, boolean cascades, boolean unique) {}
+    record ForeignKey(
+            String child,
+            List<String> columns,
+            String parent,
+            List<String> parentColumns,
+            boolean cascades,
+            boolean unique) {}
 
     static Catalog read(Connection connection) throws SQLException {
         return new Catalog(
@@ -59,7 +65,12 @@ record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
                         connection,
                         FOREIGN_KEYS,
                         row -> new ForeignKey(
-                                row.getString(1), texts(row, 2), row.getString(3), texts(row, 4), row.getBoolean(5), row.getBoolean(6))));
+                                row.getString(1),
+                                texts(row, 2),
+                                row.getString(3),
+                                texts(row, 4),
+                                row.getBoolean(5),
+                                row.getBoolean(6))));
     }
 
     private static List<String> texts(ResultSet row, int column) throws SQLException {

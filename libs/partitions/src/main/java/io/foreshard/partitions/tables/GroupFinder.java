@@ -25,9 +25,8 @@ import java.util.stream.Stream;
 final class GroupFinder {
 
     /** A column of a table's own is cheaper for the fence than a parent, and a cascade shows which of two parents owns a row. */
-    private static final Comparator<Way> BEST_FIRST = Comparator.comparing(Way::optional)
-            .thenComparing(Way::levels)
-            .thenComparing(way -> !way.owning());
+    private static final Comparator<Way> BEST_FIRST =
+            Comparator.comparing(Way::optional).thenComparing(Way::levels).thenComparing(way -> !way.owning());
 
     private final Catalog catalog;
     private final Table root;
@@ -56,11 +55,13 @@ final class GroupFinder {
         this.catalog = catalog;
         this.root = catalog.table(rootName)
                 .or(() -> catalog.table(rootName.replaceFirst("^public\\.", "")))
-                .orElseThrow(() -> new IllegalArgumentException("there is no table " + rootName
-                        + "; write its name without quotes and in the catalog's case, with its schema if that is not on the search path"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "there is no table " + rootName
+                                        + "; write its name without quotes and in the catalog's case, with its schema if that is not on the search path"));
         if (column.isEmpty() && root.primaryKey().size() != 1) {
-            throw new IllegalArgumentException(
-                    rootName + " has no primary key of one column; name the column that holds the customer with --column");
+            throw new IllegalArgumentException(rootName
+                    + " has no primary key of one column; name the column that holds the customer with --column");
         }
         this.rootColumn = column.orElseGet(() -> root.primaryKey().get(0));
         if (!root.columns().contains(rootColumn)) {
@@ -92,23 +93,28 @@ final class GroupFinder {
         Optional<Way> next = Optional.of(new Way(root, List.of(rootColumn), Optional.empty(), 0, true));
         while (next.isPresent()) {
             members.put(next.get().table().name(), next.get());
-            // A row that the group cannot do without, such as its owner's account, does not belong to a customer that it may point to.
+            // A row that the group cannot do without, such as its owner's account, does not belong to a customer that
+            // it may point to.
             Set<String> needed = referenced(true);
             next = outsiders()
                     .flatMap(this::ways)
-                    .filter(way -> !way.optional() || !needed.contains(way.table().name()))
+                    .filter(way ->
+                            !way.optional() || !needed.contains(way.table().name()))
                     .min(BEST_FIRST);
         }
         Set<String> shared = referenced(false);
         List<String> stay = outsiders()
-                .filter(table -> !shared.contains(table.name()) && !keysToGroup(table.name()).isEmpty())
+                .filter(table -> !shared.contains(table.name())
+                        && !keysToGroup(table.name()).isEmpty())
                 .map(Table::name)
                 .toList();
         return new GroupSuggestion(
                 key,
                 members.values().stream().map(this::member).toList(),
                 shared.stream().map(name -> shared(name, shared)).toList(),
-                stay.stream().map(name -> new Entry<>(name, List.of(doubtAboutReferences(name)))).toList(),
+                stay.stream()
+                        .map(name -> new Entry<>(name, List.of(doubtAboutReferences(name))))
+                        .toList(),
                 outsiders()
                         .map(Table::name)
                         .filter(name -> !shared.contains(name) && !stay.contains(name))
@@ -188,11 +194,15 @@ final class GroupFinder {
                             + " names a customer too. If that is another one than the row's own, neither can move."));
         }
         boolean hasOwnColumn = way.parent().isEmpty() && !column.equals(key);
-        return new Entry<>(new GroupedTable(name, hasOwnColumn ? column : null, way.parent().orElse(null)), doubts);
+        return new Entry<>(
+                new GroupedTable(
+                        name, hasOwnColumn ? column : null, way.parent().orElse(null)),
+                doubts);
     }
 
     private boolean isInForeignKey(String table, String column) {
-        return keysToGroup(table).stream().anyMatch(reference -> reference.columns().contains(column));
+        return keysToGroup(table).stream()
+                .anyMatch(reference -> reference.columns().contains(column));
     }
 
     private Entry<String> shared(String name, Set<String> allShared) {
@@ -200,8 +210,10 @@ final class GroupFinder {
         if (catalog.table(name).orElseThrow().primaryKey().isEmpty()) {
             doubts.add("It needs a primary key to be copied along.");
         }
-        if (catalog.keysTo(name).stream().allMatch(reference -> reference.unique() && members.containsKey(reference.child()))) {
-            doubts.add("Its rows seem to be one customer's each. Give it the column " + key + ", or their copies stay behind.");
+        if (catalog.keysTo(name).stream()
+                .allMatch(reference -> reference.unique() && members.containsKey(reference.child()))) {
+            doubts.add("Its rows seem to be one customer's each. Give it the column " + key
+                    + ", or their copies stay behind.");
         }
         if (!keysToGroup(name).isEmpty()) {
             doubts.add(doubtAboutReferences(name));
@@ -221,6 +233,7 @@ final class GroupFinder {
         String targets = keysToGroup(name).stream()
                 .map(reference -> reference.parent() + " by " + String.join(", ", reference.columns()))
                 .collect(Collectors.joining(" and "));
-        return "It references " + targets + ", which does not show whose its rows are. A customer whom they reference cannot move.";
+        return "It references " + targets
+                + ", which does not show whose its rows are. A customer whom they reference cannot move.";
     }
 }

@@ -16,7 +16,11 @@ import java.util.Optional;
  * @param unrelated all other tables
  */
 public record GroupSuggestion(
-        String key, List<Entry<GroupedTable>> tables, List<Entry<String>> shared, List<Entry<String>> stay, List<String> unrelated) {
+        String key,
+        List<Entry<GroupedTable>> tables,
+        List<Entry<String>> shared,
+        List<Entry<String>> stay,
+        List<String> unrelated) {
 
     /** @param doubts what the catalog cannot decide about this table, each as a sentence */
     public record Entry<T>(T table, List<String> doubts) {}

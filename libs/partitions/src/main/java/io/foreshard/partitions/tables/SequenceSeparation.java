@@ -44,12 +44,15 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
      */
     public static List<SequenceSeparation> plan(Map<PartitionId, TableGroupInstallation> partitions, OptionalInt step) {
         if (step.orElse(Integer.MAX_VALUE) < partitions.size()) {
-            throw new IllegalArgumentException("a step of " + step.getAsInt() + " has no room for " + partitions.size() + " partitions");
+            throw new IllegalArgumentException(
+                    "a step of " + step.getAsInt() + " has no room for " + partitions.size() + " partitions");
         }
         Map<String, Map<PartitionId, Sequence>> sequences = new TreeMap<>();
         partitions.forEach((id, installation) -> installation
                 .sequences()
-                .forEach(one -> sequences.computeIfAbsent(one.name(), name -> new LinkedHashMap<>()).put(id, one)));
+                .forEach(one -> sequences
+                        .computeIfAbsent(one.name(), name -> new LinkedHashMap<>())
+                        .put(id, one)));
         return sequences.values().stream()
                 .filter(same -> Sequence.collide(same.values()))
                 .map(same -> of(same, step))
@@ -58,14 +61,17 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
 
     static SequenceSeparation of(Map<PartitionId, Sequence> same, OptionalInt wantedStep) {
         List<Map.Entry<PartitionId, Sequence>> advancedFirst = new ArrayList<>(same.entrySet());
-        advancedFirst.sort(Map.Entry.comparingByValue(Comparator.comparingLong(Sequence::last).reversed()));
+        advancedFirst.sort(Map.Entry.comparingByValue(
+                Comparator.comparingLong(Sequence::last).reversed()));
         Sequence leader = advancedFirst.get(0).getValue();
-        long usualStep = leader.increment() >= same.size() ? leader.increment() : Math.max(DEFAULT_STEP, 2 * same.size());
+        long usualStep =
+                leader.increment() >= same.size() ? leader.increment() : Math.max(DEFAULT_STEP, 2 * same.size());
         long step = wantedStep.isPresent() ? wantedStep.getAsInt() : usualStep;
         Set<Long> taken = new HashSet<>();
         List<PartitionId> changing = new ArrayList<>();
         for (Map.Entry<PartitionId, Sequence> one : advancedFirst) {
-            if (!canStay(one.getValue(), same.values(), step) || !taken.add(Math.floorMod(one.getValue().last(), step))) {
+            if (!canStay(one.getValue(), same.values(), step)
+                    || !taken.add(Math.floorMod(one.getValue().last(), step))) {
                 changing.add(one.getKey());
             }
         }
@@ -79,14 +85,24 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
         }
         long highest = same.values().stream().mapToLong(Sequence::highest).max().orElseThrow();
         // A sequence that counts down has no room above.
-        long max = same.values().stream().mapToLong(one -> one.increment() < 0 ? 0 : one.max()).min().orElseThrow();
-        return new SequenceSeparation(leader.name(), step, Math.min(Math.max(0, highest), Long.MAX_VALUE - HEADROOM) + HEADROOM, max, remainders);
+        long max = same.values().stream()
+                .mapToLong(one -> one.increment() < 0 ? 0 : one.max())
+                .min()
+                .orElseThrow();
+        return new SequenceSeparation(
+                leader.name(),
+                step,
+                Math.min(Math.max(0, highest), Long.MAX_VALUE - HEADROOM) + HEADROOM,
+                max,
+                remainders);
     }
 
     /** A partition that counts in other steps may have given any number up to its last one. */
     private static boolean canStay(Sequence one, Collection<Sequence> all, long step) {
         return one.increment() == step
-                && all.stream().noneMatch(other -> one.isFreshCopyOf(other) || (other.increment() != step && other.last() >= one.last()));
+                && all.stream()
+                        .noneMatch(other ->
+                                one.isFreshCopyOf(other) || (other.increment() != step && other.last() >= one.last()));
     }
 
     /** Returns how many numbers each partition can give afterwards. */
@@ -109,6 +125,7 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
 
     /** Changes the partitions, while the application continues. */
     public void apply(Map<PartitionId, TableGroupInstallation> partitions) {
-        statements().forEach((id, sql) -> Objects.requireNonNull(partitions.get(id)).write(sql));
+        statements()
+                .forEach((id, sql) -> Objects.requireNonNull(partitions.get(id)).write(sql));
     }
 }

@@ -64,7 +64,8 @@ public final class TableGroupCheck {
         }
         return List.of(new Finding(
                 Severity.WARNING,
-                "sequence " + here.name() + " gives the same numbers in several partitions, so inserts fail after a move",
+                "sequence " + here.name()
+                        + " gives the same numbers in several partitions, so inserts fail after a move",
                 "run foreshard tables sequences, unless the first installation in a partition separates it"));
     }
 }

@@ -125,7 +125,8 @@ public final class TableGroupInstallation implements AutoCloseable {
     }
 
     List<Sequence> sequences() {
-        return pool.read(connection -> TableSurvey.sequences(connection, TableSurvey.settings(connection, group, mover)));
+        return pool.read(
+                connection -> TableSurvey.sequences(connection, TableSurvey.settings(connection, group, mover)));
     }
 
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */

@@ -159,7 +159,17 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
     }
 
     private static Sequence sequence(Connection connection, ResultSet row) throws SQLException {
-        return Statements.one(connection, row.getString(6), position -> new Sequence(
-                row.getString(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5), position.getLong(1), position.getBoolean(2), position.getLong(3)));
+        return Statements.one(
+                connection,
+                row.getString(6),
+                position -> new Sequence(
+                        row.getString(1),
+                        row.getLong(2),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getLong(5),
+                        position.getLong(1),
+                        position.getBoolean(2),
+                        position.getLong(3)));
     }
 }

@@ -77,5 +77,8 @@ UPDATE foreshard_tables.member SET link_columns = ARRAY[reference], parent_colum
 ALTER TABLE foreshard_tables.table_group ADD COLUMN IF NOT EXISTS shared text[];
 
 -- The customers who have rows here and are not at home: those with an old copy, and those who are just leaving or arriving. Queries leave them out.
-CREATE OR REPLACE VIEW foreshard_tables.away AS
-SELECT table_group, customer FROM foreshard_tables.owner WHERE copied IS NOT NULL AND role NOT IN ('OWNER', 'INHERIT');
+-- It is not replaced, because a query locks the view before the table, and this transaction has the table already.
+DO $$ BEGIN IF to_regclass('foreshard_tables.away') IS NULL THEN
+    CREATE VIEW foreshard_tables.away AS
+    SELECT table_group, customer FROM foreshard_tables.owner WHERE copied IS NOT NULL AND role NOT IN ('OWNER', 'INHERIT');
+END IF; END $$;

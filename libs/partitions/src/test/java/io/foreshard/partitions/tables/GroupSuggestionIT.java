@@ -66,18 +66,22 @@ class GroupSuggestionIT {
         GroupSuggestion suggestion = suggest("teams", Optional.empty());
         assertEquals("team_id", suggestion.key());
         assertEquals(
-                SchemaCase.group("team_id teams(id) boards settings invoices(payer) Cards>boards votes>Cards events").tables(),
+                SchemaCase.group("team_id teams(id) boards settings invoices(payer) Cards>boards votes>Cards events")
+                        .tables(),
                 tables(suggestion.tables()));
         assertEquals(List.of("currencies", "founders", "logos", "plans"), tables(suggestion.shared()));
         assertEquals(List.of("links"), tables(suggestion.stay()));
         assertEquals(
                 List.of("founders", "logos"),
-                tables(suggestion.shared().stream().filter(entry -> !entry.doubts().isEmpty()).toList()));
+                tables(suggestion.shared().stream()
+                        .filter(entry -> !entry.doubts().isEmpty())
+                        .toList()));
         assertEquals(List.of("schema_versions"), suggestion.unrelated());
         assertEquals(
                 Set.of("teams partner", "settings No", "Cards guest", "events team_id"),
                 suggestion.tables().stream()
-                        .flatMap(entry -> entry.doubts().stream().map(doubt -> entry.table().name() + " " + doubt.split(" ", 2)[0]))
+                        .flatMap(entry -> entry.doubts().stream()
+                                .map(doubt -> entry.table().name() + " " + doubt.split(" ", 2)[0]))
                         .collect(Collectors.toSet()));
     }
 
@@ -86,7 +90,8 @@ class GroupSuggestionIT {
         GroupSuggestion found = suggest("public.teams", Optional.of("id"));
         TableGroupConfiguration group = new TableGroupConfiguration(
                 TwoRegions.GROUP, found.key(), tables(found.tables()), tables(found.stay()), tables(found.shared()));
-        assertEquals(List.of(), regions.check(group).stream().filter(Finding::blocks).toList());
+        assertEquals(
+                List.of(), regions.check(group).stream().filter(Finding::blocks).toList());
         regions.run(A, """
                 INSERT INTO currencies VALUES ('EUR'); INSERT INTO plans VALUES (1, 'EUR'); INSERT INTO teams VALUES (1, 1, 1); INSERT INTO boards VALUES (10, 1);
                 INSERT INTO "Cards" VALUES (10, 1); INSERT INTO votes VALUES (10, 1); INSERT INTO invoices VALUES (1); INSERT INTO events VALUES (1, 1);
@@ -106,7 +111,8 @@ class GroupSuggestionIT {
     }
 
     private void assertRefused(String why, String root, Optional<String> column) {
-        String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> suggest(root, column)).getMessage());
+        String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> suggest(root, column))
+                .getMessage());
         assertTrue(message.contains(why), message);
     }
 }

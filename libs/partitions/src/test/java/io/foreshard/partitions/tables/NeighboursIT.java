@@ -107,7 +107,10 @@ class NeighboursIT {
     void aWriteFarBelowTheCustomerFollowsAndHoldsEveryRowAboveIt() throws Exception {
         regions.reset(false);
         for (PartitionId id : TwoRegions.BOTH) {
-            regions.run(id, TABLES + "; ALTER TABLE marks ADD id int UNIQUE; CREATE TABLE stars (mark int REFERENCES marks (id))");
+            regions.run(
+                    id,
+                    TABLES
+                            + "; ALTER TABLE marks ADD id int UNIQUE; CREATE TABLE stars (mark int REFERENCES marks (id))");
         }
         regions.run(A, "INSERT INTO posts VALUES (1, 10), (3, 30); INSERT INTO marks VALUES (10, 100)");
         regions.install(SchemaCase.group("owner_id posts marks>posts stars>marks"));
@@ -123,7 +126,8 @@ class NeighboursIT {
 
             assertTrue(regions.move("2", B).commit().orElseThrow().contains("open transaction"));
             for (String gift : List.of("UPDATE marks SET post = 30", "UPDATE posts SET owner_id = 3 WHERE id = 20")) {
-                SQLException waits = assertThrows(SQLException.class, () -> regions.run(A, "SET lock_timeout = '50ms'; " + gift));
+                SQLException waits =
+                        assertThrows(SQLException.class, () -> regions.run(A, "SET lock_timeout = '50ms'; " + gift));
                 assertEquals("55P03", waits.getSQLState());
             }
         }
@@ -147,7 +151,8 @@ class NeighboursIT {
     @Test
     void aJobKeepsTheCustomersThatItFindsAtHomeAndSkipsThoseThatMove() throws SQLException {
         install(false);
-        String job = "WITH j AS (UPDATE posts SET quotes = id WHERE foreshard_tables.is_home('g', owner_id) RETURNING 1) SELECT count(*) FROM j";
+        String job =
+                "WITH j AS (UPDATE posts SET quotes = id WHERE foreshard_tables.is_home('g', owner_id) RETURNING 1) SELECT count(*) FROM j";
         String away = "SELECT count(*) FROM foreshard_tables.away";
         try (Connection application = regions.connect(A, "app")) {
             Statements.run(application, "BEGIN; SELECT foreshard_tables.is_home('g', 1)");
@@ -223,11 +228,15 @@ class NeighboursIT {
     void customersMoveBesideAReferenceTableThatIsReplicated() throws Exception {
         regions.reset(false);
         for (PartitionId id : TwoRegions.BOTH) {
-            regions.run(id, "CREATE TABLE plans (id int PRIMARY KEY); " + TABLES + "; ALTER TABLE posts ADD plan int REFERENCES plans");
+            regions.run(
+                    id,
+                    "CREATE TABLE plans (id int PRIMARY KEY); " + TABLES
+                            + "; ALTER TABLE posts ADD plan int REFERENCES plans");
         }
         regions.install(GROUP);
         regions.asSuperuser(A, "CREATE PUBLICATION reference FOR TABLE plans");
-        regions.asSuperuser(B, "CREATE SUBSCRIPTION reference CONNECTION '" + address(A, "foreshard") + "' PUBLICATION reference");
+        regions.asSuperuser(
+                B, "CREATE SUBSCRIPTION reference CONNECTION '" + address(A, "foreshard") + "' PUBLICATION reference");
         try (Connection subscriber = regions.connect(B, "app")) {
             regions.run(A, "INSERT INTO plans VALUES (1); INSERT INTO posts VALUES (1, 10, NULL, 1)");
             await(subscriber, "SELECT count(*) FROM plans", "1");

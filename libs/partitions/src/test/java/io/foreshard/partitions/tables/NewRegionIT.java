@@ -41,7 +41,13 @@ class NewRegionIT {
             regions.run(A, RUNNING);
             old.install(Optional.of(A));
 
-            copy(regions, folder, "--schema-only", "--exclude-schema=foreshard", "--no-publications", "--no-subscriptions");
+            copy(
+                    regions,
+                    folder,
+                    "--schema-only",
+                    "--exclude-schema=foreshard",
+                    "--no-publications",
+                    "--no-subscriptions");
             copy(regions, folder, "--data-only", "--table=plans");
             Map<PartitionId, TableGroupInstallation> both = Map.of(A, old, B, fresh);
             SequenceSeparation.plan(both, OptionalInt.empty()).forEach(separation -> separation.apply(both));
@@ -50,7 +56,10 @@ class NewRegionIT {
             assertEquals(Optional.empty(), fresh.fault());
             assertEquals(List.of(), SequenceSeparation.plan(both, OptionalInt.empty()));
             String insert = "INSERT INTO notes (owner_id) VALUES (1) RETURNING id";
-            assertEquals("FS001", assertThrows(SQLException.class, () -> regions.run(B, insert)).getSQLState());
+            assertEquals(
+                    "FS001",
+                    assertThrows(SQLException.class, () -> regions.run(B, insert))
+                            .getSQLState());
             assertEquals("10008", regions.run(A, insert));
             Move there = regions.move("1", B);
             assertEquals(Optional.empty(), there.commit().or(there::cleanUp));

@@ -142,7 +142,9 @@ final class SchemaCase {
         // Shared rows that were copied along are in both partitions.
         List<String> after = new ArrayList<>(regions.rows());
         before.forEach(row -> assertTrue(after.remove(row), () -> row + " is gone"));
-        after.removeIf(row -> refusal.isEmpty() && before.contains(row) && group.shared().contains(row.substring(0, row.indexOf(' '))));
+        after.removeIf(row -> refusal.isEmpty()
+                && before.contains(row)
+                && group.shared().contains(row.substring(0, row.indexOf(' '))));
         assertEquals(List.of(), after);
         return refusal;
     }
