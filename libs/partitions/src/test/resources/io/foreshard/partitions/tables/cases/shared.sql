@@ -118,5 +118,5 @@ CREATE TRIGGER on_insert BEFORE INSERT ON people FOR EACH ROW EXECUTE FUNCTION p
 --! a
 DROP TRIGGER on_insert ON people; ALTER TABLE people ADD name text;
 --! move a: table public.people has the column name text only at the target
---! group owner_id members
+--! group owner_id members -people
 --! check: the tables under shared: are other ones
