@@ -13,11 +13,14 @@ import java.util.Optional;
  */
 record Catalog(List<Table> tables, List<ForeignKey> foreignKeys) {
 
+    /** A role named foreshard creates its tables in the schema of that name, so only the store's own are left out there. */
     private static final String NAMED = """
             WITH named AS (
                 SELECT c.oid, concat_ws('.', CASE WHEN NOT pg_table_is_visible(c.oid) THEN n.nspname END, c.relname) AS name
                 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-                WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard|foreshard_tables)$)'
+                WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
+                    AND NOT (n.nspname = 'foreshard'
+                        AND c.relname IN ('change_log', 'change_log_floor', 'customer_owner', 'item', 'operation', 'partition', 'schema_version'))
                     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
             """;
 

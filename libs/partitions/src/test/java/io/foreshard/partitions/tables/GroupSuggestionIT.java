@@ -62,7 +62,8 @@ class GroupSuggestionIT {
     }
 
     @Test
-    void everyTableGetsItsPlaceAndWhatIsUncertainIsSaid() {
+    void everyTableGetsItsPlaceAndWhatIsUncertainIsSaid() throws SQLException {
+        regions.asSuperuser(A, "CREATE TABLE foreshard.imports (name text)");
         GroupSuggestion suggestion = suggest("teams", Optional.empty());
         assertEquals("team_id", suggestion.key());
         assertEquals(
@@ -76,7 +77,7 @@ class GroupSuggestionIT {
                 tables(suggestion.shared().stream()
                         .filter(entry -> !entry.doubts().isEmpty())
                         .toList()));
-        assertEquals(List.of("schema_versions"), suggestion.unrelated());
+        assertEquals(List.of("foreshard.imports", "schema_versions"), suggestion.unrelated());
         assertEquals(
                 Set.of("teams partner", "settings No", "Cards guest", "events team_id"),
                 suggestion.tables().stream()
