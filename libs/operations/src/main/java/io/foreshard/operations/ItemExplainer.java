@@ -217,9 +217,10 @@ final class ItemExplainer {
 
     private Stay stay(ItemStanding standing) {
         boolean isAboutToMove = Set.of("DUE", "MOVING", "PROBATION").contains(standing.getCause());
-        String to = standing.getWantedRegion() == null ? "" : " to " + standing.getWantedRegion();
-        String opening =
-                isAboutToMove ? "No executor has begun its move" + to + " yet: " : "It does not move" + to + " now: ";
+        String wanted = standing.getWantedRegion();
+        String stays =
+                wanted == null ? "It does not move now: " : "It does not move now, though " + wanted + " asks for it: ";
+        String opening = isAboutToMove ? "No executor has begun its move yet: " : stays;
         return new Stay(
                 standing.getCause(),
                 (Words.sentence(opening + standing.getReason()) + " " + standing.getOutlook()).strip(),

@@ -83,7 +83,8 @@ final class JobHealth {
         Set<String> topics = new HashSet<>(servers.configuration().accessLogs().allTopics());
         Arrays.stream(Topic.values()).map(kafka::name).forEach(topics::add);
         topics.remove(kafka.name(Topic.CUSTOMER_QUERIES)); // the probe itself is no backlog
-        String group = kafka.topicPrefix() + "foreshard-" + JobQueries.nameOf(job);
+        String group = kafka.topicPrefix()
+                + (job == ReportingJob.ANALYZER ? "foreshard-access-pattern-analyzer" : "foreshard-migration-planner");
         Map<TopicPartition, Long> committed = new HashMap<>();
         checks.askKafka(
                         "Describe",
@@ -97,6 +98,7 @@ final class JobHealth {
             return Optional.empty();
         }
         KafkaConsumer<byte[], byte[]> reader = consumer();
+        reader.assign(committed.keySet());
         Offsets.Range unread = new Offsets(committed).until(new Offsets(reader.endOffsets(committed.keySet())));
         return Optional.of(oldest(reader, unread)
                 .map(time -> new Lag(unread.size(), Duration.ofMillis(Math.max(0, System.currentTimeMillis() - time))))

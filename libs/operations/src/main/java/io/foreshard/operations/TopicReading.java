@@ -138,15 +138,17 @@ public final class TopicReading implements AutoCloseable {
     }
 
     Offsets ends(List<TopicPartition> partitions) {
+        consumer.assign(partitions); // the consumer logs a warning for the end of every partition that it does not have
         return new Offsets(consumer.endOffsets(partitions));
     }
 
     /** Returns the offsets of the first records from this time on, or the end where there is none. */
     Offsets offsetsAt(List<TopicPartition> partitions, Instant time) {
         if (!time.isAfter(Instant.EPOCH)) {
+            consumer.assign(partitions);
             return new Offsets(consumer.beginningOffsets(partitions));
         }
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+        Map<TopicPartition, Long> offsets = new HashMap<>(ends(partitions).byPartition());
         Map<TopicPartition, Long> times = new HashMap<>();
         partitions.forEach(one -> times.put(one, time.toEpochMilli()));
         consumer.offsetsForTimes(times).forEach((one, found) -> {

@@ -104,7 +104,10 @@ class ItemExplainerTest {
     void thePlannersReasonIsPassedOnWithItsEnd(String cause) {
         plannerReports("cart", cause, NOW.plusSeconds(5));
         assertEquals(
-                new Explanation.Stay(cause, "It does not move to us now: the reason. The outlook.", NOW.plusSeconds(5)),
+                new Explanation.Stay(
+                        cause,
+                        "It does not move now, though us asks for it: the reason. The outlook.",
+                        NOW.plusSeconds(5)),
                 stay());
     }
 
@@ -164,7 +167,7 @@ class ItemExplainerTest {
                         "Accesses expected in the next 2 h: 4.5 from us, 0.0 from eu.",
                         "Its mobility score is 0.012, and a move needs at least 0.3. The next regular score is due at"
                                 + " 2026-03-01T13:05:00Z (in 65 min).",
-                        "It does not move to us now: the reason. The outlook."),
+                        "It does not move now, though us asks for it: the reason. The outlook."),
                 item.sentences());
     }
 

@@ -187,7 +187,7 @@ class OperationsIT {
         }
         servers.admin()
                 .alterConsumerGroupOffsets(
-                        configuration.kafka().topicPrefix() + "foreshard-analyzer",
+                        configuration.kafka().topicPrefix() + "foreshard-access-pattern-analyzer",
                         Map.of(accesses, new OffsetAndMetadata(1)))
                 .all()
                 .get();
