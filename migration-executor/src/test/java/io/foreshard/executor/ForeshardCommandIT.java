@@ -440,7 +440,12 @@ class ForeshardCommandIT {
         assertEquals(
                 "region mars is not in the configuration, which has [eu-west, us-east, ap-south]\n",
                 run("pause", "--region", "mars").err());
-        assertEquals(1, run("map", "get", "no-colon").code());
+        assertEquals(1, run("map", "get", "no-item:").code());
+        assertTrue(run("map", "get", "nobody").out().matches("nobody:\\*\t\\S+\tepoch \\d+\tby RULE\n"));
+        assertTrue(run("map", "list", "nobody", "--json").out().contains("\"by\" : \"RULE\""));
+        assertTrue(run("migrations", "--state", "done").err().contains("foreshard history"));
+        assertTrue(run("limit").err().startsWith("nothing is paused"));
+        assertEquals(2, run("history", "--since", "1h", "--until", "2h").code());
         servers.etcd.stop();
         Outcome down = run("map", "get", "alice:profile");
         assertEquals(1, down.code());

@@ -33,6 +33,9 @@ final class ExplainCommand extends DeploymentCommand {
     @Override
     protected int run() {
         String[] names = subject.split(":", 2);
+        if (names.length == 2) {
+            KeyNotes.of(deployment.configuration()).about(ItemId.parse(subject)).ifPresent(err()::println);
+        }
         Explanation explanation;
         try (Operations operations = timeout.open(this)) {
             explanation = operations.explain(names[0], names.length == 2 ? names[1] : null);

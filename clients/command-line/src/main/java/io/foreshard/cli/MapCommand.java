@@ -4,6 +4,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.operations.OperationsJson;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Located;
@@ -13,22 +14,64 @@ import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.etcd.ShardMapChange;
 import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "map", description = "Shows where items live.")
+@Command(
+        name = "map",
+        description = "Shows where the shard map puts items, whether they exist or not. foreshard explain says more.")
 final class MapCommand extends CommandGroup {
 
-    @Command(name = "get", mixinStandardHelpOptions = true, description = "The home of one item.")
-    void get(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER:ITEM") String item) {
+    private static final String AS_JSON = "As JSON";
+
+    /**
+     * One line of the output. The epoch of a home grows with every move.
+     *
+     * @param by the step of the map that decides: ITEM, CUSTOMER or RULE
+     */
+    record Entry(
+            String item,
+            String partition,
+            long epoch,
+            Located.Level by,
+            @Nullable String migration) {
+
+        static Entry of(String item, Home home, Located.Level by, Optional<String> migration) {
+            return new Entry(item, home.partition().name(), home.epoch(), by, migration.orElse(null));
+        }
+
+        String line() {
+            return VisibleText.of(item) + "\t" + partition + "\tepoch " + epoch;
+        }
+    }
+
+    @Command(
+            name = "get",
+            mixinStandardHelpOptions = true,
+            description = "The home of one item, or that of a customer's new items.")
+    void get(
+            @Mixin Deployment deployment,
+            @Parameters(paramLabel = "CUSTOMER[:ITEM]") String subject,
+            @Option(names = "--json", description = AS_JSON) boolean json) {
+        ItemId item = subject.contains(":") ? ItemId.parse(subject) : new ItemId(subject, ItemId.WHOLE_CUSTOMER);
         try (EtcdClient client = deployment.etcd()) {
             KeyNotes.of(deployment.configuration())
-                    .about(ItemId.parse(item))
+                    .about(item)
                     .ifPresent(spec.commandLine().getErr()::println);
-            Located located = new ShardMap(client).locate(ItemId.parse(item));
-            print(item, located.home(), "\tby " + located.level());
+            ShardMap map = new ShardMap(client);
+            Located located = map.locate(item);
+            Entry entry = Entry.of(
+                    item.key(),
+                    located.home(),
+                    located.level(),
+                    map.entryOf(item).flatMap(MapEntry::migrationId));
+            out().println(json ? OperationsJson.text(entry) : entry.line() + "\tby " + entry.by());
         }
     }
 
@@ -36,18 +79,38 @@ final class MapCommand extends CommandGroup {
             name = "list",
             mixinStandardHelpOptions = true,
             description = "Where the migrated items of a customer live, and in the last line (CUSTOMER:*) all others.")
-    void list(@Mixin Deployment deployment, @Parameters(paramLabel = "CUSTOMER") String customer) {
+    void list(
+            @Mixin Deployment deployment,
+            @Parameters(paramLabel = "CUSTOMER") String customer,
+            @Option(names = "--json", description = AS_JSON) boolean json) {
+        List<Entry> entries;
         try (EtcdClient client = deployment.etcd()) {
-            ShardMap map = new ShardMap(client);
-            Optional<MapEntry> all = map.customer(customer);
-            for (ShardMapChange.OfItem item : map.items(customer)) {
-                item.entry().ifPresent(entry -> print(item.item().key(), entry));
-            }
-            all.ifPresent(entry -> print(customer + ":*", entry));
-            if (all.isEmpty()) {
-                map.rule().ifPresent(rule -> print(customer + ":*", rule.homeOf(customer), "\tby RULE"));
-            }
+            entries = entriesOf(new ShardMap(client), customer);
         }
+        if (json) {
+            out().println(OperationsJson.text(entries));
+            return;
+        }
+        for (Entry entry : entries) {
+            String ofMigration = entry.migration() == null ? "" : "\tby migration " + entry.migration();
+            out().println(entry.line() + (entry.by() == Located.Level.RULE ? "\tby RULE" : ofMigration));
+        }
+    }
+
+    private static List<Entry> entriesOf(ShardMap map, String customer) {
+        List<Entry> entries = new ArrayList<>();
+        Optional<MapEntry> own = map.customer(customer);
+        for (ShardMapChange.OfItem item : map.items(customer)) {
+            item.entry()
+                    .ifPresent(entry -> entries.add(
+                            Entry.of(item.item().key(), entry.home(), Located.Level.ITEM, entry.migrationId())));
+        }
+        String all = customer + ":" + ItemId.WHOLE_CUSTOMER;
+        own.map(entry -> Entry.of(all, entry.home(), Located.Level.CUSTOMER, entry.migrationId()))
+                .or(() -> map.rule()
+                        .map(rule -> Entry.of(all, rule.homeOf(customer), Located.Level.RULE, Optional.empty())))
+                .ifPresent(entries::add);
+        return entries;
     }
 
     @Command(
@@ -70,15 +133,6 @@ final class MapCommand extends CommandGroup {
             }
             out().println("the lowest epoch to come is " + restoration.raiseEpochs());
         }
-    }
-
-    private void print(String name, MapEntry entry) {
-        String reason = entry.migrationId().map(id -> "\tby migration " + id).orElse("");
-        print(name, entry.home(), reason);
-    }
-
-    private void print(String name, Home home, String reason) {
-        out().println(VisibleText.of(name) + "\t" + home.partition() + "\tepoch " + home.epoch() + reason);
     }
 
     private PrintWriter out() {

@@ -58,15 +58,20 @@ final class TestCommand extends DeploymentCommand {
                         policy.isEmpty() || policy.get().allowsRegion(region)))
                 .toList();
         Optional<PlacementPolicy> counts = policy.map(one -> content.byId().get(one.id()));
+        boolean isControl = deployment.configuration().controlGroup().contains(item.customerId());
         if (json) {
             out().println(toJson(counts, home, isAllowed, regions)
                     .put("residencyOf", policy.map(OperatorPolicy::residencyId).orElse(null))
+                    .put("controlGroup", isControl)
                     .toPrettyString());
         } else {
             out().println("policy  " + counts.map(PolicyText::line).orElse("none: everything is allowed"));
             policy.filter(one -> !one.residencyId().equals(one.id()))
                     .ifPresent(one -> out().println(
                                     "keeps   " + VisibleText.of(one.residencyId()) + ": " + PolicyText.residency(one)));
+            if (isControl) {
+                out().println("control the customer is in the control group, which the planner never moves");
+            }
             print(home, isAllowed, regions);
         }
         return 0;
