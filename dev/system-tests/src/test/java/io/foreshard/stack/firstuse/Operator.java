@@ -1,0 +1,114 @@
+package io.foreshard.stack.firstuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.servers.Programs;
+import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Release;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Asks a stack through its API and then through the command line, and waits until each gives the expected answer. For one thread. */
+final class Operator {
+
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final LocalStack stack;
+    private final URI api;
+    private final HttpClient http = HttpClient.newBuilder()
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .version(HttpClient.Version.HTTP_1_1)
+            .build();
+
+    private interface Question {
+        String ask() throws IOException, InterruptedException;
+    }
+
+    Operator(LocalStack stack) {
+        this.stack = stack;
+        this.api = URI.create(stack.state().console().orElseThrow()).resolve("api/v1/");
+    }
+
+    /** Runs a command, and returns what it prints. That also goes to the test's log. */
+    String run(int expectedExitCode, String... words) {
+        Programs.Result result = foreshard(words);
+        System.out.println("$ foreshard " + String.join(" ", words) + "\n" + result.output());
+        assertEquals(expectedExitCode, result.exitCode(), result.output());
+        return result.output();
+    }
+
+    JsonNode explain(String customer, Predicate<JsonNode> expected) throws Exception {
+        return explain(customer, () -> {}, expected);
+    }
+
+    /** @param traffic runs before each attempt */
+    JsonNode explain(String customer, Runnable traffic, Predicate<JsonNode> expected) throws Exception {
+        return ask(
+                "explain?customer=" + customer,
+                List.of("explain", customer),
+                traffic,
+                expected.and(answer ->
+                        answer.has("warnings") && answer.path("warnings").isEmpty()));
+    }
+
+    JsonNode status(Predicate<JsonNode> expected) throws Exception {
+        return status(() -> {}, expected);
+    }
+
+    JsonNode status(Runnable traffic, Predicate<JsonNode> expected) throws Exception {
+        return ask("status", List.of("status"), traffic, expected);
+    }
+
+    /** @param customer empty for all */
+    JsonNode history(String customer, Predicate<JsonNode> expected) throws Exception {
+        return customer.isEmpty()
+                ? ask("history", List.of("history"), () -> {}, expected)
+                : ask("history?customer=" + customer, List.of("history", "--customer", customer), () -> {}, expected);
+    }
+
+    private JsonNode ask(String path, List<String> command, Runnable traffic, Predicate<JsonNode> expected)
+            throws Exception {
+        String[] words = Stream.concat(command.stream(), Stream.of("--json")).toArray(String[]::new);
+        HttpRequest request =
+                HttpRequest.newBuilder(api.resolve(path)).timeout(SOON).build();
+        JsonNode unused = await(
+                () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(), traffic, expected);
+        return await(() -> foreshard(words).output(), traffic, expected);
+    }
+
+    /** On a busy machine the jobs may take longer than these commands wait by default. */
+    private Programs.Result foreshard(String... words) {
+        Stream<String> patience =
+                Set.of("status", "explain").contains(words[0]) ? Stream.of("--timeout", "60") : Stream.of();
+        return Release.CURRENT.foreshard(
+                stack.configurationFile(),
+                Stream.concat(Stream.of(words), patience).toArray(String[]::new));
+    }
+
+    private static JsonNode await(Question question, Runnable traffic, Predicate<JsonNode> expected) throws Exception {
+        long deadline = System.nanoTime() + SOON.toNanos();
+        while (true) {
+            traffic.run();
+            String text = question.ask();
+            if (text.startsWith("{") && expected.test(JSON.readTree(text))) {
+                return JSON.readTree(text);
+            }
+            assertTrue(System.nanoTime() - deadline < 0, () -> "not the expected answer:\n" + text);
+            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package io.foreshard.stack.firstuse;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.core.Region;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.TemporaryFolder;
+import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Progress;
+import io.foreshard.stack.RegionDistances;
+import io.foreshard.stack.StackOptions;
+import io.foreshard.stack.StoreKind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import redis.clients.jedis.Jedis;
+
+/**
+ * Asks a running stack what an operator asks: where a customer lives, why there, why it does not move, what has moved, whether all works, and whether it pays.
+ * Each question goes to the command line and to the API. The tests build on each other, because a move has to happen before it can be asked about.
+ *
+ * <p>The planner's causes BENEFIT, RETRY, ADVISING and CATCHING_UP need a history, a timing or a configuration that this stack does not have. The planner's
+ * own tests produce them, and {@code ItemExplainerTest} checks that they reach the operator.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class OperatorQuestionsIT {
+
+    private static final Region HOME = new Region("us-east");
+    private static final Region FAR = new Region("eu-west");
+    private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
+
+    private TemporaryFolder folder;
+    private LocalStack stack;
+    private Operator operator;
+    private KafkaProducer<byte[], byte[]> producer;
+    private String controlCustomer;
+
+    @BeforeAll
+    void start() throws Exception {
+        folder = TemporaryFolder.create("operator-questions-it");
+        stack = LocalStack.start(
+                StackOptions.defaults(folder.resolve("run")).with(options -> {
+                    options.regions = List.of(HOME, FAR);
+                    options.roundTrips = RegionDistances.between(options.regions, Map.of());
+                    options.store = StoreKind.REDIS;
+                    options.executors = 1;
+                    options.settings.put("planner.moveCostRoundTrips", "20"); // one access is then never enough
+                }),
+                Progress.SILENT);
+        operator = new Operator(stack);
+        producer = new KafkaProducer<>(
+                new HashMap<String, Object>(stack.configuration().kafka().clientProperties(HOME)),
+                new ByteArraySerializer(),
+                new ByteArraySerializer());
+        controlCustomer = Stream.iterate(0, n -> n + 1)
+                .map(n -> "shop-" + n)
+                .filter(stack.configuration().controlGroup()::contains)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @AfterAll
+    void stop() {
+        producer.close();
+        stack.close();
+        folder.close();
+    }
+
+    @Test
+    @Order(1)
+    void isItHealthy() throws Exception {
+        JsonNode status =
+                operator.status(answer -> answer.path("health").asText().equals("OK")
+                        && answer.findValues("lagSeconds").stream()
+                                        .filter(JsonNode::isNumber)
+                                        .count()
+                                == 2);
+        assertEquals(
+                List.of(
+                        "kafka",
+                        "etcd",
+                        "partition eu-west-1",
+                        "partition us-east-1",
+                        "cache of eu-west",
+                        "cache of us-east",
+                        "executors",
+                        "sidecars",
+                        "analyzer",
+                        "planner",
+                        "dead letters",
+                        "moves"),
+                status.path("parts").findValuesAsText("name"));
+        assertContains(
+                operator.run(0, "status"), "All parts work.", "1 running: executor-1", "1 in eu-west, 1 in us-east");
+        assertContains(operator.run(0, "history"), "No move is on record");
+    }
+
+    @Test
+    @Order(2)
+    void whereDoesACustomerLive() throws Exception {
+        create("alice");
+        JsonNode alice = operator.explain(
+                "alice",
+                answer -> answer.at("/items/0/demand/0/region").asText().equals("us-east"));
+        assertEquals("us-east-1", alice.at("/items/0/partition").asText());
+        assertTrue(alice.path("exists").asBoolean());
+        awaitKnownToPlanner("alice");
+
+        assertFalse(operator.explain("nobody", answer -> true).path("exists").asBoolean(true));
+        assertContains(operator.run(3, "explain", "nobody"), "Customer nobody does not exist");
+        assertContains(operator.run(3, "explain", "alice:wishes"), "Item alice:wishes does not exist");
+    }
+
+    /** It comes before any move, from which the planner could learn to be less patient. */
+    @Test
+    @Order(3)
+    void whyDoesItNotFollowASingleAccess() throws Exception {
+        create("elena");
+        awaitKnownToPlanner("elena");
+        send("elena", FAR);
+        assertStays("elena", "PATIENCE", "a run of 1 is not enough", () -> {});
+    }
+
+    @Test
+    @Order(4)
+    void whyIsItThere() throws Exception {
+        JsonNode moved = operator.explain(
+                "alice",
+                () -> access("alice", FAR),
+                answer -> answer.at("/items/0/partition").asText().equals("eu-west-1")
+                        && answer.at("/moves/0/outcome").asText().equals("MOVED"));
+        String reason = moved.at("/moves/0/reason").asText();
+        assertContains(reason, "eu-west");
+        assertEquals(moved.at("/moves/0/time"), moved.at("/items/0/since"));
+        assertContains(
+                operator.run(0, "explain", "alice"), "It lives in eu-west-1 in eu-west, where it moved at ", reason);
+
+        create("bruno");
+        operator.run(0, "policy", "set", "eu-only", "--customers", "bruno", "--regions", "eu-west");
+        operator.explain(
+                "bruno",
+                answer -> answer.at("/items/0/sentences/0").asText().contains("policy eu-only forbids us-east-1"));
+    }
+
+    @Test
+    @Order(5)
+    void whyDoesItNotMoveThoughThePlannerSeesTheDemand() throws Exception {
+        assertStays(
+                "bruno", "POLICY", "policy eu-only does not allow the data in us-east", () -> access("bruno", HOME));
+        operator.run(0, "explain", "bruno");
+
+        operator.run(0, "policy", "set", "choosy", "--customers", "carla", "--threshold", "1");
+        operator.run(0, "policy", "set", "calm", "--customers", "dario", "--cooldown", "1h");
+        create("carla");
+        IntStream.range(0, 10).forEach(unused -> access("carla", HOME)); // these keep its score below 1
+        awaitKnownToPlanner("carla");
+        assertStays("carla", "SCORE", "below the threshold 1", () -> access("carla", FAR));
+
+        create("dario");
+        awaitKnownToPlanner("dario");
+        operator.run(0, "migrate", "dario:cart", "--to", "eu-west", "--wait", "--by", "ana", "--reason", "ticket 4711");
+        JsonNode cooling = assertStays("dario", "COOLDOWN", "cools down", () -> access("dario", HOME));
+        Instant movedAt = Instant.parse(cooling.at("/items/0/since").asText());
+        long minutes = Duration.between(
+                        movedAt, Instant.parse(cooling.at("/items/0/stay/until").asText()))
+                .plusSeconds(30)
+                .toMinutes();
+        assertTrue(minutes >= 55 && minutes <= 65, cooling::toString);
+
+        operator.run(0, "drain", "eu-west-1", "--by", "ana", "--reason", "new disks");
+        create("felix");
+        assertStays("felix", "NO_ROOM", "eu-west", () -> access("felix", FAR));
+        assertContains(operator.run(0, "status"), "Partition eu-west-1 is drained by ana since ", ": new disks.");
+        operator.run(0, "drain", "eu-west-1", "--end");
+    }
+
+    @Test
+    @Order(6)
+    void whyDoesItNotMoveWhateverTheDemand() throws Exception {
+        write(controlCustomer);
+        JsonNode control =
+                assertStays(controlCustomer, "CONTROL_GROUP", "control group", () -> access(controlCustomer, FAR));
+        assertTrue(control.path("controlGroup").asBoolean());
+        assertContains(operator.run(0, "policy", "test", controlCustomer), "is in the control group");
+
+        create("greta");
+        operator.run(0, "policy", "set", "pinned", "--customers", "greta", "--pin", "us-east-1");
+        assertStays("greta", "POLICY", "policy pinned pins it to us-east-1", () -> {});
+        create("hugo");
+        operator.run(0, "policy", "set", "still", "--customers", "hugo", "--exclude");
+        assertStays("hugo", "POLICY", "policy still excludes it", () -> {});
+
+        create("ines");
+        operator.run(0, "pause", "--item", "ines:cart", "--by", "ana", "--reason", "an import");
+        assertStays("ines", "PAUSED", "paused", () -> {});
+        operator.run(0, "resume", "--item", "ines:cart");
+
+        assertStays("only-logged", "NO_DATA", "never written", () -> access("only-logged", HOME));
+    }
+
+    @Test
+    @Order(7)
+    void aHeldMoveSaysWhoHoldsItAndACancelledOneStaysOnRecord() throws Exception {
+        create("jonas");
+        operator.run(0, "hold", "jonas:cart", "--by", "ana", "--reason", "audit");
+        operator.run(0, "migrate", "jonas:cart", "--to", "eu-west", "--by", "ana");
+        operator.explain("jonas", answer -> answer.at("/items/0/move/held").asBoolean());
+        assertStays("jonas", "HELD", "holds", () -> {});
+        JsonNode status = operator.status(answer -> answer.path("controls").size() == 1);
+        assertEquals("ana", status.at("/controls/0/by").asText());
+        assertContains(operator.run(0, "status"), "jonas:cart is held by ana since ", " under way, 0 stuck");
+
+        operator.run(0, "cancel", "jonas:cart");
+        operator.run(0, "hold", "jonas:cart", "--end");
+        operator.explain(
+                "jonas", answer -> answer.at("/moves/0/failure").asText().contains("cancelled by an operator"));
+    }
+
+    @Test
+    @Order(8)
+    void whatHasMoved() throws Exception {
+        JsonNode history = operator.history(
+                "", answer -> answer.path("moves").findValuesAsText("customer").contains("jonas"));
+        List<String> moves = new ArrayList<>();
+        history.path("moves").forEach(move -> {
+            if (!move.path("item").asText().equals("*")
+                    && move.path("outcome").asText().equals("MOVED")) {
+                moves.add(move.path("customer").asText() + " to "
+                        + move.path("target").asText());
+            }
+        });
+        moves.remove("felix to eu-west-1"); // it may follow its demand now that the drain has ended
+        assertEquals(List.of("alice to eu-west-1", "bruno to eu-west-1", "dario to eu-west-1"), moves);
+        assertContains(
+                operator.run(0, "history", "--since", "12h"), "TIME", "asked for by ana: ticket 4711", "aborted");
+
+        JsonNode dario = operator.history("dario", answer -> answer.has("moves"));
+        assertEquals(Set.of("dario"), Set.copyOf(dario.path("moves").findValuesAsText("customer")));
+        assertEquals("OPERATOR", dario.at("/moves/0/trigger").asText());
+        assertContains(operator.run(0, "history", "--since", "12h", "--until", "6h"), "No move is on record");
+    }
+
+    @Test
+    @Order(9)
+    void isItWorthIt() throws Exception {
+        Runnable traffic = () -> {
+            access("alice", FAR);
+            access(controlCustomer, FAR);
+        };
+        operator.status(
+                traffic,
+                answer -> answer.at("/benefit/treated/moves").asInt() >= 1
+                        && answer.at("/benefit/treated/savedMillis").asDouble() > 0
+                        && answer.at("/benefit/control/remoteAccesses").asInt() > 0
+                        && answer.at("/benefit/imposed/moves").asInt() >= 1);
+        JsonNode ledger = new ObjectMapper().readTree(operator.run(0, "ledger", "--json"));
+        assertTrue(ledger.at("/treated/moves").asInt() >= 1, ledger::toString);
+        assertEquals(0, ledger.at("/control/moves").asInt(-1), ledger::toString);
+        operator.run(0, "ledger");
+        operator.run(0, "status");
+    }
+
+    @Test
+    @Order(10)
+    void aDeadLetterIsAWarning() throws Exception {
+        send("no access at all");
+        operator.status(answer -> answer.path("summary").asText().equals("Something needs attention: dead letters."));
+        assertContains(operator.run(3, "status"), "1 in the last hour");
+    }
+
+    private void awaitKnownToPlanner(String customer) throws Exception {
+        assertStays(customer, "NO_DEMAND", "its latest accesses came from its own region", () -> {});
+    }
+
+    private JsonNode assertStays(String customer, String code, String words, Runnable traffic) throws Exception {
+        return operator.explain(
+                customer,
+                traffic,
+                answer -> answer.at("/items/0/stay/code").asText().equals(code)
+                        && answer.at("/items/0/stay/text").asText().contains(words));
+    }
+
+    private static void assertContains(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(part), () -> "'" + part + "' is not in:\n" + text);
+        }
+    }
+
+    private void create(String customer) {
+        assertFalse(stack.configuration().controlGroup().contains(customer), customer);
+        write(customer);
+    }
+
+    private void write(String customer) {
+        try (Jedis sidecar = new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS)) {
+            assertEquals("OK", sidecar.set(customer + ":cart", "three apples"));
+        }
+    }
+
+    /** Sends a few accesses. */
+    private void access(String customer, Region from) {
+        IntStream.range(0, 8).forEach(unused -> send(customer, from));
+    }
+
+    private void send(String customer, Region from) {
+        send("{\"customerId\":\"" + customer + "\",\"itemId\":\"cart\",\"timestamp\":" + System.currentTimeMillis()
+                + ",\"region\":\"" + from + "\"}");
+    }
+
+    private void send(String line) {
+        var unused = producer.send(
+                new ProducerRecord<>(stack.configuration().kafka().name(Topic.ACCESS_LOGS), line.getBytes(UTF_8)));
+        producer.flush();
+    }
+}
