@@ -13,6 +13,7 @@ import io.foreshard.core.store.Role;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ChildProcess;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +81,8 @@ class ExecutorRecoveryIT {
                 boolean waits = Math.floorMod(item.hashCode(), 2) == 0;
                 var unused = client.send(client.request(item, target(item))
                         .setVerdict(waits ? Verdict.PROBATION : Verdict.CONFIDENT)
+                        .setTrigger(RequestTrigger.FORECAST)
+                        .setReason("a forecast for " + item)
                         .setDeadline(client.eventMillis(Instant.now().plusSeconds(10)))
                         .build());
             }
@@ -88,6 +92,7 @@ class ExecutorRecoveryIT {
             TestClient.await("the end of all migrations", SOON, this::isQuiet);
             increments.stop();
             assertTrue(second.isAlive());
+            assertReasonsSurviveTheTakeover();
             items.forEach(item -> assertEquals(
                     Long.toString(increments.acknowledged(item)),
                     client.get(item).orElseThrow()));
@@ -121,6 +126,21 @@ class ExecutorRecoveryIT {
                         .anyMatch(event -> event.getExecutor().equals("executor-2")
                                 && event.getClaim() == 2
                                 && event.getCause().equals("TAKEN_OVER")));
+    }
+
+    private void assertReasonsSurviveTheTakeover() {
+        Supplier<List<MigrationEvent>> ends = () -> events.records().stream()
+                .filter(event -> event.getClaim() == 2)
+                .filter(event -> event.getState() == MigrationState.DONE || event.getState() == MigrationState.ABORTED)
+                .toList();
+        TestClient.await(
+                "the end of a migration that was taken over",
+                SOON,
+                () -> !ends.get().isEmpty());
+        for (MigrationEvent end : ends.get()) {
+            assertEquals("FORECAST", end.getTrigger());
+            assertEquals("a forecast for " + end.getCustomerId() + ":visits", end.getReason());
+        }
     }
 
     private boolean isQuiet() {
