@@ -205,6 +205,12 @@ final class RecordWriter {
                         "any rows in " + String.join(", ", group.stay()),
                         "they are listed under stay, and do not belong to " + name));
             }
+            if (!group.shared().isEmpty()) {
+                stays.add(new Staying(
+                        "tables",
+                        "any rows in " + String.join(", ", group.shared()),
+                        "they are listed under shared, and moves may have copied them to other partitions"));
+            }
         });
     }
 
