@@ -1,0 +1,446 @@
+package io.foreshard.stack.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.HasTextOptions;
+import com.microsoft.playwright.options.AriaRole;
+import com.sun.net.httpserver.HttpServer;
+import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.console.ConsoleServer;
+import io.foreshard.core.Region;
+import io.foreshard.runtime.Resources;
+import io.foreshard.servers.HealthChecks;
+import io.foreshard.servers.PortLease;
+import io.foreshard.servers.Programs;
+import io.foreshard.servers.TemporaryFolder;
+import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Progress;
+import io.foreshard.stack.Release;
+import io.foreshard.stack.StackOptions;
+import io.foreshard.stack.StoreKind;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * Uses the console of a running stack in Chromium, as an operator does. The tests build on each other, because a page needs moves before it can show them.
+ * Screenshots are left in {@code target/console-screenshots}.
+ */
+@Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleIT {
+
+    private static final Region HOME = new Region("us-east");
+    private static final Region FAR = new Region("eu-west");
+    private static final String MARKUP = "<img src=x onerror=alert(1)>/../?a=1&b;#\"'";
+    private static final int MANY_ITEMS = 1_000;
+    private static final double MANY_MOVES_MILLIS = 420_000;
+    private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Resources resources = new Resources();
+    private LocalStack stack;
+    private Chromium chromium;
+    private String address;
+
+    @BeforeAll
+    void start() throws Exception {
+        chromium = resources.add(new Chromium());
+        TemporaryFolder folder = resources.add(TemporaryFolder.create("console-it"));
+        stack = resources.add(LocalStack.start(
+                StackOptions.defaults(folder.resolve("run")).with(options -> {
+                    options.regions = List.of(HOME, FAR);
+                    options.roundTrips = Map.of(HOME, Map.of(FAR, Duration.ofMillis(10)));
+                    options.store = StoreKind.REDIS;
+                    options.settings.put("executor.freezeDeadline", "10s");
+                    options.settings.put("controlGroup.share", "0");
+                    options.settings.put("planner.mode", "advise"); // only the tests move items
+                }),
+                Progress.SILENT));
+        address = stack.state().console().orElseThrow();
+        awaitConsole(URI.create(address).getPort());
+    }
+
+    @AfterEach
+    void noPageHasMisbehaved() {
+        assertEquals(List.of(), chromium.closePages());
+    }
+
+    @AfterAll
+    void stop() {
+        resources.close();
+    }
+
+    @Test
+    @Order(1)
+    void aNewDeploymentIsHealthyAndSaysThatThereIsNothing() {
+        Page page = chromium.open(address);
+        assertThat(page.locator(".summary")).hasText("All parts work.");
+        assertThat(page.locator(".node .name")).hasText(new String[] {"us-east", "eu-west"});
+        assertThat(card(page, "Latest moves")).containsText("Nothing has moved");
+        follow(page, "Moves");
+        assertThat(card(page, "Open moves")).containsText("No move is under way");
+        follow(page, "Policies");
+        assertThat(card(page, "In force")).containsText("There is no policy");
+        search(page, "nobody");
+        assertThat(page.locator("main")).containsText("does not exist");
+    }
+
+    @Test
+    @Order(2)
+    void anOperatorHoldsCancelsReleasesAndReverses() throws IOException {
+        write("alice:cart");
+        Page page = chromium.open(address);
+        search(page, "alice");
+        act(page, "Hold alice:cart", "an audit");
+        assertThat(card(page, "Why it is here")).containsText("an audit");
+
+        foreshard("migrate", "alice:cart", "--to", "eu-west");
+        follow(page, "Moves");
+        assertThat(card(page, "Open moves").locator(".badge")).hasText("Held");
+        assertThat(card(page, "Pauses, holds and drains")).containsText("held by Ana");
+        Chromium.assertUsable(page, "moves");
+        act(page, "Cancel alice:cart", "the wrong customer");
+        assertThat(card(page, "History").locator(".badge")).hasText("Aborted");
+        assertThat(card(page, "Open moves")).containsText("No move is under way");
+        assertHome("alice", "us-east-1");
+
+        foreshard("migrate", "alice:cart", "--to", "eu-west");
+        assertThat(card(page, "Open moves").locator(".badge")).hasText("Held");
+        act(page, "Release alice:cart", "the audit is over");
+        assertThat(card(page, "Open moves").locator(".badge")).hasText("Moved");
+        assertHome("alice", "eu-west-1");
+
+        act(page, "Reverse alice:cart", "she is back");
+        assertThat(card(page, "Open moves").locator("tbody tr"))
+                .containsText(Pattern.compile("eu-west-1 → us-east-1\\s*Moved"));
+        assertHome("alice", "us-east-1");
+        for (String line : List.of(
+                "'hold alice:cart' by Ana, because: an audit",
+                "'cancel alice:cart' by Ana, because: the wrong customer",
+                "'release alice:cart' by Ana, because: the audit is over",
+                "'reverse alice:cart' by Ana, because: she is back")) {
+            assertTrue(
+                    Files.readString(stack.component(servingExecutor()).server().log())
+                            .contains(line),
+                    line);
+        }
+    }
+
+    @Test
+    @Order(3)
+    void anOperatorPausesAndResumes() throws IOException {
+        Page page = chromium.open(address);
+        act(page, "Pause eu-west", "new disks");
+        assertThat(page.locator(".node.paused .name")).hasText("eu-west (paused)");
+        act(page, "Pause all regions", "an incident");
+        assertThat(card(page, "Pauses, holds and drains").locator("li")).hasCount(2);
+        Chromium.assertUsable(page, "overview");
+        act(page, "Resume all regions", "it is over");
+        act(page, "Resume eu-west", "the disks are in");
+        assertThat(card(page, "Pauses, holds and drains")).hasCount(0);
+    }
+
+    @Test
+    @Order(4)
+    void aCustomersPageHasTheChartAndTheSentencesOfExplain() throws IOException {
+        Page page = chromium.open(address);
+        follow(page, "Customer");
+        follow(page, "alice");
+        assertThat(page.locator(".chart canvas")).isVisible();
+        assertThat(card(page, "Demand, forecast and home").locator("tbody tr").first())
+                .containsText(Pattern.compile("us-east Home\\s*1"));
+        assertThat(card(page, "Why it is here"))
+                .containsText(Pattern.compile("It lives in us-east-1 .* by Ana: she is back.*It does not move now"));
+        assertThat(card(page, "Moves").locator(".badge")).hasText(new String[] {"Moved", "Moved", "Aborted"});
+        Chromium.assertUsable(page, "customer");
+    }
+
+    @Test
+    @Order(5)
+    void theApiAnswersWhatTheCommandsPrint() throws IOException {
+        assertEquals(
+                JSON.readTree(foreshard("history", "--customer", "alice", "--json"))
+                        .path("moves"),
+                api("history?customer=alice").path("moves"));
+        assertEquals(
+                explain("alice").path("moves"), api("explain?customer=alice").path("moves"));
+        assertEquals(3, api("history?customer=alice&since=12h").path("moves").size());
+    }
+
+    @Test
+    @Order(6)
+    void markupInAnIdOrAReasonStaysText() throws IOException {
+        String key = MARKUP + ":" + MARKUP;
+        write(key);
+        foreshard("policy", "set", "at-home", "--customers", "<b>*", "--regions", "us-east");
+        foreshard("migrate", key, "--to", "eu-west", "--wait", "--reason", MARKUP);
+        Page page = chromium.open(address);
+        follow(page, key);
+        assertThat(page.locator("h1")).hasText(key);
+        assertThat(card(page, "Moves")).containsText(": " + MARKUP);
+        act(page, "Hold " + key, MARKUP);
+        assertEquals(MARKUP, explain(key).at("/items/0/controls/0/reason").asText());
+        follow(page, "Moves");
+        assertThat(card(page, "Pauses, holds and drains")).containsText(key);
+        assertThat(page.locator("main img")).hasCount(0);
+        act(page, "Release " + key, "enough");
+        follow(page, "Policies");
+        assertThat(card(page, "In force").locator("tbody tr")).containsText("<b>*");
+        Chromium.assertUsable(page, "policies");
+    }
+
+    @Test
+    @Order(7)
+    void withTokensAViewerOnlyReadsAndAnOperatorActsUnderItsName() throws Exception {
+        PortLease port = resources.add(PortLease.take());
+        ConsoleServer server = ConsoleServer.start(withTokens(port.port()), "executor-3", HOME);
+        try (server) {
+            awaitConsole(port.port());
+            Page page = chromium.open("http://127.0.0.1:" + port.port() + "/#/moves");
+            signIn(page, "not-the-token-of-anybody");
+            assertThat(page.locator("main")).containsText("This token is not one of console.users");
+            Chromium.assertUsable(page, "sign-in");
+
+            signIn(page, "the-token-of-a-viewer");
+            assertThat(card(page, "Open moves")).containsText("alice:cart");
+            assertThat(page.locator("footer")).containsText("ben, viewer (read only)");
+            assertThat(page.locator("main button")).hasCount(0);
+            assertEquals(403, page.evaluate("""
+                    () => import('./api.js').then(api => api.post('pause', {reason: 'r'})).catch(error => error.status)"""));
+
+            button(page, "Sign out").click();
+            signIn(page, "the-token-of-an-operator");
+            button(page, "Hold alice:cart").click();
+            Chromium.assertUsable(page, "dialog");
+            page.getByLabel("Reason").fill("with a token");
+            page.getByLabel("Reason").press("Enter");
+            assertThat(card(page, "Pauses, holds and drains")).containsText("held by cleo");
+            act(page, "Release alice:cart", "done");
+        }
+    }
+
+    @Test
+    @Order(8)
+    void anotherPageCannotActThroughTheOperatorsBrowser() throws IOException {
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        other.createContext("/", exchange -> {
+            byte[] body = "<!doctype html><title>Another page</title>".getBytes(UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", "text/html");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        other.start();
+        try {
+            Page page = chromium.open("http://127.0.0.1:" + other.getAddress().getPort() + "/");
+            Object outcomes = page.evaluate("""
+                    async url => (await Promise.allSettled(['no-cors', 'cors'].map(mode => fetch(url, {
+                        mode, method: 'POST', headers: {'Content-Type': 'application/json'},
+                        body: JSON.stringify({by: 'another page', reason: 'a test'})})))).map(one => one.status)""", address + "api/v1/pause");
+            assertEquals(List.of("rejected", "rejected"), outcomes);
+            var unused = chromium.closePages(); // the browser has logged these refusals
+            assertEquals(0, api("status").path("controls").size());
+        } finally {
+            other.stop(0);
+        }
+    }
+
+    @Test
+    @Order(9)
+    void thePagesKeepUpWithAThousandMoves() throws IOException {
+        try (Jedis sidecar = sidecar();
+                Pipeline pipeline = sidecar.pipelined()) {
+            for (int i = 0; i < MANY_ITEMS; i++) {
+                pipeline.set("big:order-" + i, "paid");
+            }
+            assertEquals(Set.of("OK"), Set.copyOf(pipeline.syncAndReturnAll()));
+        }
+        Page overview = chromium.open(address);
+        Page moves = chromium.open(address + "#/moves");
+        Locator filter = moves.getByLabel("Filter the open moves");
+        filter.fill("big:order-");
+        int earlierMoves = api("history").findValuesAsText("outcome").stream()
+                .filter("MOVED"::equals)
+                .toList()
+                .size();
+        int earlierCooling = api("moves").path("coolingDown").asInt();
+        long began = System.nanoTime();
+        foreshard("migrate", "big", "--to", "eu-west");
+
+        assertThat(overview.locator(".figure").first())
+                .hasText(thousands(earlierMoves + MANY_ITEMS), new HasTextOptions().setTimeout(MANY_MOVES_MILLIS));
+        System.out.println(MANY_ITEMS + " moves were shown after " + Duration.ofNanos(System.nanoTime() - began));
+        assertThat(overview.locator(".flow-label").first()).hasText(Pattern.compile("1,00\\d"));
+        assertThat(moves.locator(".figure")).hasText(new String[] {"0", "0", thousands(earlierCooling + MANY_ITEMS)});
+        assertThat(card(moves, "Open moves").locator("tbody tr")).hasCount(15);
+        assertThat(card(moves, "History").locator("tbody tr")).hasCount(50);
+        assertThat(filter).hasValue("big:order-");
+        assertThat(filter).isFocused();
+    }
+
+    @Test
+    @Order(10)
+    void everyMetricOfTheAlertsAndTheDashboardIsExported() throws Exception {
+        // Some metrics appear with their first event.
+        try (Jedis sidecar = sidecar()) {
+            assertThrows(JedisDataException.class, sidecar::flushAll);
+        }
+        foreshard("policy", "set", "in-europe", "--customers", "eu-*", "--regions", "eu-west");
+        Set<String> missing = Metrics.monitored();
+        assertFalse(missing.isEmpty());
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!missing.isEmpty() && System.nanoTime() - deadline < 0) {
+            missing.removeAll(Metrics.exportedBy(stack));
+            Thread.sleep(200);
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    @Order(11)
+    void thePageOutlivesItsExecutorAndSaysWhenTheLastOneIsGone() throws Exception {
+        String first = servingExecutor();
+        String second = first.equals("executor-1") ? "executor-2" : "executor-1";
+        Page page = chromium.open(address);
+        assertThat(page.locator("footer")).containsText("Served by " + first);
+
+        stack.component(first).server().kill();
+        assertThat(page.locator("footer")).containsText("Served by " + second);
+        assertThat(card(page, "Health")).containsText("1 running: " + second);
+
+        stack.component(second).server().kill();
+        assertThat(page.locator("#offline")).containsText(second + ", which serves this page, does not answer");
+        assertThat(button(page, "Pause all regions")).isDisabled();
+        Chromium.assertUsable(page, "offline");
+
+        stack.restart(first);
+        assertThat(page.locator("#offline")).isEmpty();
+        assertThat(button(page, "Pause all regions")).isEnabled();
+    }
+
+    private static String thousands(int number) {
+        return String.format(Locale.ENGLISH, "%,d", number);
+    }
+
+    private static Locator card(Page page, String title) {
+        return page.getByRole(
+                AriaRole.REGION, new Page.GetByRoleOptions().setName(title).setExact(true));
+    }
+
+    private static Locator button(Page page, String name) {
+        return page.getByRole(
+                        AriaRole.BUTTON,
+                        new Page.GetByRoleOptions().setName(name).setExact(true))
+                .first();
+    }
+
+    private static void follow(Page page, String link) {
+        page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(link).setExact(true))
+                .first()
+                .click();
+    }
+
+    private static void search(Page page, String customer) {
+        page.getByLabel("Find a customer").fill(customer);
+        page.getByLabel("Find a customer").press("Enter");
+    }
+
+    private static void signIn(Page page, String token) {
+        page.getByLabel("Token").fill(token);
+        button(page, "Sign in").click();
+    }
+
+    private static void act(Page page, String button, String reason) {
+        button(page, button).click();
+        Locator dialog = page.getByRole(AriaRole.DIALOG);
+        assertThat(dialog).isVisible();
+        if (dialog.getByLabel("Your name").count() > 0) {
+            dialog.getByLabel("Your name").fill("Ana");
+        }
+        dialog.getByLabel("Reason").fill(reason);
+        dialog.locator("[type=submit]").click();
+        assertThat(dialog).isHidden();
+    }
+
+    private ForeshardConfiguration withTokens(int port) {
+        return ConfigurationDocument.read(stack.configurationFile())
+                .set("console.port", port)
+                .set("console.users.ben.token", "the-token-of-a-viewer")
+                .set("console.users.cleo.token", "the-token-of-an-operator")
+                .set("console.users.cleo.role", "operator")
+                .toConfiguration(Map.of());
+    }
+
+    private static void awaitConsole(int port) throws InterruptedException {
+        assertEquals(Optional.empty(), HealthChecks.http(port, "/").poll(PATIENCE));
+    }
+
+    private String servingExecutor() throws IOException {
+        return api("session").path("executor").asText();
+    }
+
+    private JsonNode api(String route) throws IOException {
+        try (var answer = URI.create(address + "api/v1/" + route).toURL().openStream()) {
+            return JSON.readTree(answer);
+        }
+    }
+
+    private void assertHome(String customer, String partition) throws IOException {
+        assertEquals(partition, explain(customer).at("/items/0/partition").asText());
+    }
+
+    /** Homes, holds and moves do not come from the jobs, so it need not wait for them. */
+    private JsonNode explain(String customer) throws IOException {
+        return JSON.readTree(foreshard("explain", customer, "--json", "--timeout", "1"));
+    }
+
+    private String foreshard(String... words) {
+        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), words);
+        assertEquals(0, result.exitCode(), result.output());
+        return result.output();
+    }
+
+    private void write(String key) {
+        try (Jedis sidecar = sidecar()) {
+            assertEquals("OK", sidecar.set(key, "three apples"));
+        }
+    }
+
+    private Jedis sidecar() {
+        return new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.stack.console;
+
+import org.jspecify.annotations.NullMarked;
