@@ -8,8 +8,6 @@
   <Loggers>
     <Logger name="io.foreshard" level="INFO"/>
     <Logger name="org.apache.kafka.clients.consumer.internals.ConsumerCoordinator" level="WARN"/>
-    <!-- It warns each time that the console asks for the end of a topic -->
-    <Logger name="org.apache.kafka.clients.consumer.internals.OffsetFetcherUtils" level="ERROR"/>
     <!-- What became of a job after a failure; and nothing of what a local cluster cannot have -->
     <Logger name="org.apache.flink.runtime.executiongraph" level="INFO"/>
     <Logger name="org.apache.flink.client.cli.CliFrontend" level="ERROR"/>
