@@ -339,7 +339,12 @@ class ForeshardCommandIT {
                 + " id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY)";
         sql(servers.eu, tables);
         assertTrue(run("tables", "check", "shop").out().contains("BLOCKS  us-1: table \"orders\" does not exist"));
+        assertEquals(1, run("tables", "check", "shop").code());
         assertEquals(1, run("tables", "install", "shop").code());
+        assertEquals(
+                "tables:\n  crm:\n    key: customer_id\n    tables:\n      - customers(id)\n      - orders\n",
+                run("tables", "suggest", "crm", "--root", "customers", "--partition", "eu-1")
+                        .out());
         sql(servers.us, tables);
         sql(
                 servers.eu,
@@ -347,9 +352,17 @@ class ForeshardCommandIT {
                         + " generate_series(1, 50000) n");
         Outcome tooEarly = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(tooEarly.err().startsWith("shop is not installed in"), tooEarly.err());
+        assertEquals(0, run("tables", "check", "shop").code());
+        assertTrue(run("tables", "sequences", "shop", "--dry-run").out().contains("orders_id_seq INCREMENT BY 16"));
         Outcome installed = run("tables", "install", "shop");
         assertEquals(0, installed.code(), installed.out() + installed.err());
         assertTrue(installed.out().contains("CREATE INDEX CONCURRENTLY ON orders (customer_id);"), installed.out());
+        assertTrue(run("tables", "sequences", "shop").out().startsWith("no sequence"));
+        sql(servers.us, "DROP SCHEMA foreshard_tables CASCADE; ALTER SEQUENCE orders_id_seq RESTART");
+        assertEquals(1, run("tables", "check", "shop").code(), "one partition has no fence");
+        assertEquals(0, run("tables", "install", "shop", "--keep-sequences").code());
+        assertEquals(0, run("tables", "install", "shop").code());
+        assertTrue(run("tables", "sequences", "shop").out().startsWith("ok      us-1: sequence orders_id_seq"));
         sql(servers.us, "INSERT INTO customers VALUES (7, 'Cy'), (43, 'Bo')");
         Outcome twice = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(twice.err().contains("with rows in two partitions: 43;"), twice.err());
