@@ -58,6 +58,12 @@ enum Bug {
     LATE_ENTRIES_WRITTEN,
     /** A process of an earlier release completes a handover as if the customer had no items. */
     HANDOVER_READ_BY_OLD_RELEASE,
+    /** A first write whose customer is not placed in time goes to the home by the rule, although a policy forbids that. */
+    LATE_FIRST_HOME_IGNORES_POLICY,
+    /** A policy is checked for a customer's first item only. */
+    LATER_ITEMS_IGNORE_POLICY,
+    /** Items that exist stay where a new policy forbids them. */
+    POLICY_MOVES_NOTHING,
     /** A conditional write takes effect whatever the version is. */
     VERSION_NOT_COMPARED,
     /** The commit compares the map and not the record. */

@@ -33,6 +33,7 @@ final class Cluster {
     final MigrationProtocol protocol;
     final Chaos chaos;
     final Planner planner;
+    final Residency residency;
     final Invariants invariants;
     final Map<ItemId, Truth> truths = new LinkedHashMap<>();
     final List<StoreServer> stores = new ArrayList<>();
@@ -60,6 +61,7 @@ final class Cluster {
         addRows(dice);
         this.chaos = new Chaos(this);
         this.planner = new Planner(this);
+        this.residency = new Residency(this, values().get(0).customerId());
         this.executors = IntStream.rangeClosed(1, dice.chance(0.7) ? 2 : 3)
                 .mapToObj(i -> new ModelExecutor(this, skewedNode("executor-" + i)))
                 .toList();
@@ -148,6 +150,9 @@ final class Cluster {
         clients.forEach(Client::start);
         shoppers.forEach(Shopper::start);
         planner.start();
+        if (world.hasPolicies) {
+ residency.start();
+ }
     }
 
     /** No more faults, requests and writes: what has begun is to end. */
@@ -164,6 +169,7 @@ final class Cluster {
         return records().isEmpty()
                 && !Assigner.isUnderWay(etcd)
                 && requests.isWorkedOff()
+ && residency.misplaced().isEmpty()
                 && clients.stream().allMatch(Client::isFinished)
                 && shoppers.stream().allMatch(Shopper::isFinished);
     }
@@ -172,7 +178,7 @@ final class Cluster {
     String unfinished() {
         return "records "
                 + records() + ", requests worked off: "
-                + requests.isWorkedOff() + ", clients unfinished: "
+                + requests.isWorkedOff() + ", misplaced: " + residency.misplaced() + ", clients unfinished: "
                 + clients.stream().filter(client -> !client.isFinished()).count();
     }
 

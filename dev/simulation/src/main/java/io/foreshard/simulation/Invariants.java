@@ -1,5 +1,6 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -207,6 +208,13 @@ final class Invariants {
         }
         truth.append(
                 new Truth.Version(write.operation(), now.content(), accepted.reply(), write.epoch(), at.nowMicros()));
+    }
+
+    /** A write has reached a store that its sidecar knew to be forbidden. It may change an item that is there, but not be its first one. */
+    void wroteWhereForbidden(StoreServer at, ItemId item, OperationId operation, WriteOutcome outcome) {
+        if (outcome instanceof WriteOutcome.Accepted accepted && !accepted.repeated() && cluster.truth(item).versionOf(operation) == 1) {
+            throw new Violation("nothing is created where a policy forbids it", item + " at " + at.id());
+        }
     }
 
     void read(StoreServer at, ItemId item, long epoch, ReadOutcome outcome) {

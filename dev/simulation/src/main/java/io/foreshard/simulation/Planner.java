@@ -64,7 +64,11 @@ final class Planner extends Actor {
         }
     }
 
-    private void request(ItemId item, Home source, PartitionId target, Optional<String> reverses) {
+    /** A move that the policy forbids is refused. One that is under way when the policy changes goes on. */
+    void request(ItemId item, Home source, PartitionId target, Optional<String> reverses) {
+        if (cluster.residency.forbids(item, target)) {
+            return;
+        }
         asked++;
         Verdict verdict = dice.chance(probation) && reverses.isEmpty() ? Verdict.PROBATION : Verdict.CONFIDENT;
         Instant deadline = now().plusMillis(dice.between(1_500, 6_000));

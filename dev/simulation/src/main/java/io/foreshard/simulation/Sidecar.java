@@ -1,5 +1,11 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.Mutation.Expiry;
+import io.foreshard.core.store.Mutation.Condition;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.ItemValue.StringValue;
+import io.foreshard.core.store.Bytes;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -29,9 +35,13 @@ final class Sidecar extends Actor {
     private static final long TIMEOUT_MICROS = 400_000;
     private static final long PLACING_MICROS = 500_000;
 
+    /** Stands for creating and deleting an item in one step: it raises the version of an absent item, and its value expires at once. */
+    private static final Mutation TRACE = new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
+
     final SidecarCache cache = new SidecarCache(world);
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache);
     private final Map<ItemId, Home> believed = new HashMap<>();
+    private long traces;
 
     /** Where it creates new customers. One of an earlier release leaves that to the rule. */
     private final Optional<PartitionId> local =
@@ -39,6 +49,7 @@ final class Sidecar extends Actor {
 
     Sidecar(Cluster cluster, Node node) {
         super(cluster, node, TIMEOUT_MICROS);
+        cluster.residency.subscribe(node);
         cluster.etcd.watch(
                 node,
                 "map/",
@@ -72,42 +83,114 @@ final class Sidecar extends Actor {
 
     void write(Client.Write write, BiConsumer<Stamp, WriteOutcome.Accepted> then, Runnable givenUp) {
         long token = cache.token(write.item());
-        run(new Operation<WriteOutcome>(write.item(), givenUp) {
-            private boolean isPlaced = local.isEmpty() || !write.mutation().creates();
+        run(new Writing(write, (stamp, accepted) -> {
+            cache.wrote(write.item(), stamp, token, nowMillis());
+            then.accept(stamp, accepted);
+        }, givenUp));
+    }
 
-            @Override
-            void serve(StoreServer store, long epoch, Consumer<WriteOutcome> answer) {
-                boolean onlyIfKnown = !isPlaced && epoch == cluster.map.rule().epoch();
-                store.write(
-                        new PartitionStore.Write(write.item(), epoch, write.id(), write.mutation(), onlyIfKnown),
-                        answer);
+    /** A write on its way, which may have to find a home for a new customer or a new item first. */
+    private final class Writing extends Operation<WriteOutcome> {
+
+        private final Client.Write write;
+        private final BiConsumer<Stamp, WriteOutcome.Accepted> then;
+        private final Optional<PartitionId> forbidden;
+        private boolean isPlaced;
+        private boolean isLate;
+        private boolean hasTriedAssignment;
+
+        Writing(Client.Write write, BiConsumer<Stamp, WriteOutcome.Accepted> then, Runnable givenUp) {
+            super(write.item(), givenUp);
+            this.write = write;
+            this.then = then;
+            this.forbidden = cluster.residency.forbiddenAt(node, write.item());
+            this.isPlaced = local.isEmpty() || !write.mutation().creates();
+        }
+
+        /** At a forbidden home, only an item that exists is written. */
+        @Override
+        void askHome(Home home) {
+            boolean unchecked = (isLate && world.has(Bug.LATE_FIRST_HOME_IGNORES_POLICY))
+                    || (!mayBeFirst(home.epoch()) && !isLate && world.has(Bug.LATER_ITEMS_IGNORE_POLICY));
+            if (!isForbidden(home.partition()) || !write.mutation().creates() || unchecked) {
+                super.askHome(home);
+                return;
             }
-
-            /** If the assignment takes too long, the write goes to the home by the rule and races with it. */
-            private void place(Home byRule) {
-                Consumer<Home> proceed = home -> {
-                    if (!isPlaced) {
-                        isPlaced = true;
-                        askHome(home);
-                    }
-                };
-                new Assigner(cluster, node, write.item()).assignNew(local.orElseThrow(), proceed);
-                afterBetween(0, PLACING_MICROS, () -> proceed.accept(byRule));
-            }
-
-            @Override
-            void answered(WriteOutcome outcome, Home home, long askedAtMillis) {
-                if (outcome instanceof WriteOutcome.Accepted accepted) {
-                    Stamp stamp = new Stamp(home.epoch(), accepted.version());
-                    cache.wrote(write.item(), stamp, token, nowMillis());
-                    then.accept(stamp, accepted);
-                } else if (outcome.equals(new WriteOutcome.Refused(new Refusal.UnknownCustomer()))) {
+            StoreServer store = cluster.store(home.partition());
+            send(home, (Consumer<ReadOutcome> answer) -> answer.accept(store.read(write.item(), home.epoch())), read -> {
+                if (!(read instanceof ReadOutcome.Answered answered)) {
+                    refused(((ReadOutcome.Refused) read).refusal(), home);
+                } else if (answered.value().isPresent()) {
+                    super.askHome(home);
+                } else if (answered.version() == 0 && mayBeFirst(home.epoch())) {
                     place(home);
                 } else {
-                    refused(((WriteOutcome.Refused) outcome).refusal(), home);
+                    findAllowedHome(home, answered.version());
+                    refused(new Refusal.AskMap(), home);
                 }
+            });
+        }
+
+        private boolean isForbidden(PartitionId store) {
+            return forbidden.equals(Optional.of(store));
+        }
+
+        private boolean mayBeFirst(long epoch) {
+            return !isPlaced && epoch == cluster.map.rule().epoch();
+        }
+
+        /** A customer without data gets another home as a whole. Otherwise the item alone is migrated, for which it must have existed. */
+        private void findAllowedHome(Home home, long version) {
+            PartitionId allowed = cluster.residency.otherThan(home.partition());
+            Runnable migrate = () -> cluster.planner.request(write.item(), home, allowed, Optional.empty());
+            if (version > 0) {
+                migrate.run();
+            } else if (!hasTriedAssignment) {
+                hasTriedAssignment = true;
+                new Assigner(cluster, node, write.item()).assign(allowed);
+            } else {
+                StoreServer store = cluster.store(home.partition());
+                PartitionStore.Write trace = new PartitionStore.Write(write.item(), home.epoch(), new OperationId(node.name.hashCode(), ++traces), TRACE);
+                call(store.node, "leave a trace", (Consumer<WriteOutcome> answer) -> store.write(trace, answer), left -> migrate.run());
             }
-        });
+        }
+
+        @Override
+        void serve(StoreServer store, long epoch, Consumer<WriteOutcome> answer) {
+            store.write(new PartitionStore.Write(write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch)), outcome -> {
+                if (isForbidden(store.id())) {
+                    cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
+                }
+                answer.accept(outcome);
+            });
+        }
+
+        /** If the assignment takes too long, the write goes to the home by the rule and races with it. */
+        private void place(Home byRule) {
+            Consumer<Home> proceed = home -> {
+                if (!isPlaced) {
+                    isPlaced = true;
+                    askHome(home);
+                }
+            };
+            PartitionId near = local.orElseThrow();
+            new Assigner(cluster, node, write.item()).assignNew(isForbidden(near) ? cluster.residency.otherThan(near) : near, proceed);
+            afterBetween(0, PLACING_MICROS, () -> {
+                isLate = !isPlaced;
+                proceed.accept(byRule);
+            });
+        }
+
+        @Override
+        void answered(WriteOutcome outcome, Home home, long askedAtMillis) {
+            if (outcome instanceof WriteOutcome.Accepted accepted) {
+                then.accept(new Stamp(home.epoch(), accepted.version()), accepted);
+            } else if (outcome.equals(new WriteOutcome.Refused(new Refusal.UnknownCustomer()))) {
+                place(home);
+            } else {
+                refused(((WriteOutcome.Refused) outcome).refusal(), home);
+            }
+        }
     }
 
     private void run(Operation<?> operation) {
@@ -145,11 +228,15 @@ final class Sidecar extends Actor {
         }
 
         void askHome(Home home) {
-            attempts++;
             long askedAtMillis = nowMillis();
             StoreServer store = cluster.store(home.partition());
             Network.Service<R> service = answer -> serve(store, home.epoch(), answer);
-            call(store.node, "operation", service, outcome -> answered(outcome, home, askedAtMillis))
+            send(home, service, outcome -> answered(outcome, home, askedAtMillis));
+        }
+
+        <T> void send(Home home, Network.Service<T> service, Consumer<T> then) {
+            attempts++;
+            call(cluster.store(home.partition()).node, "operation", service, then)
                     .onFailure(code -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home));
         }
 

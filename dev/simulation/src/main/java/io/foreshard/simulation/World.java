@@ -12,6 +12,10 @@ final class World {
 
     final Scheduler scheduler = new Scheduler();
     final Dice dice;
+
+    /** Every fourth seed has a residency policy that keeps changing. */
+    final boolean hasPolicies;
+
     final List<String> story = new ArrayList<>();
     final Tally tally = new Tally();
     final StoreRules rules;
@@ -19,6 +23,7 @@ final class World {
     private Profile profile;
 
     World(long seed, Optional<Bug> bug, boolean keepsStory) {
+        this.hasPolicies = seed % 4 == 0;
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);
