@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import java.util.function.BiConsumer;
 import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,6 +49,7 @@ class RuleHandoverIT {
     private static final ItemId EARLY = new ItemId("early", "cart");
     private static final ItemId MOVED = new ItemId("moved", "cart");
     private static final ItemId ASSIGNED = new ItemId("assigned", "cart");
+    private static final ItemId HALF_ASSIGNED = new ItemId("half-assigned", "cart");
     private static final ItemId LATE = new ItemId("late", "cart");
     private static final ItemId NEW = new ItemId("new", "cart");
 
@@ -72,6 +74,15 @@ class RuleHandoverIT {
             var unused = assignments
                     .assign(ASSIGNED.customerId(), rule.homeOf(ASSIGNED), US, US::equals)
                     .orElseThrow();
+            AsyncPartitionStore failing = before((AsyncPartitionStore) shops.store(US), (method, arguments) -> {
+                if (method.equals("assignCustomers")) {
+                    throw new StoreException(StoreException.Code.OVERLOADED, "the assignment stops halfway", null);
+                }
+            });
+            assertThrows(
+                    StoreException.class,
+                    () -> new CustomerAssignments(etcd, Map.of(EU, (AsyncPartitionStore) shops.store(EU), US, failing))
+                            .assign(HALF_ASSIGNED.customerId(), rule.homeOf(HALF_ASSIGNED), US, US::equals));
             assertTrue(accepts(shops, EU, 1));
             olderSnapshot.setAutoCommit(false);
             olderSnapshot.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -98,7 +109,9 @@ class RuleHandoverIT {
             new RuleHandover(etcd, stores, EU, () -> true).perform(successor);
             assertFalse(map.rule().orElseThrow().names(EU));
             assertEquals(Set.of(), new Evacuations(etcd).handovers());
-            Map.of(EARLY, EU, MOVED, EU, LATE, EU, ASSIGNED, US, NEW, US).forEach((item, owner) -> {
+            assertTrue(accepts(shops.store(US), HALF_ASSIGNED));
+            assignments.completeAll(); // A sidecar looks for assignments that were left behind.
+            Map.of(EARLY, EU, MOVED, EU, LATE, EU, ASSIGNED, US, HALF_ASSIGNED, US, NEW, US).forEach((item, owner) -> {
                 stores.forEach((id, store) -> assertEquals(id.equals(owner), accepts(store, item), item + " in " + id));
                 assertEquals(
                         new Home(
@@ -131,14 +144,20 @@ class RuleHandoverIT {
 
     /** The same store, which runs a task just before it is closed. */
     private static AsyncPartitionStore beforeClosing(AsyncPartitionStore store, Runnable task) {
+        return before(store, (method, arguments) -> {
+            if (method.equals("initialize") && ((DefaultRule) arguments[0]).names(RuleHandover.NOWHERE)) {
+                task.run();
+            }
+        });
+    }
+
+    /** The same store, which reports the name and the arguments of each call before it makes it. */
+    private static AsyncPartitionStore before(AsyncPartitionStore store, BiConsumer<String, Object[]> listener) {
         return (AsyncPartitionStore) Proxy.newProxyInstance(
                 AsyncPartitionStore.class.getClassLoader(),
                 new Class<?>[] {AsyncPartitionStore.class},
                 (proxy, method, arguments) -> {
-                    if (method.getName().equals("initialize")
-                            && ((DefaultRule) arguments[0]).names(RuleHandover.NOWHERE)) {
-                        task.run();
-                    }
+                    listener.accept(method.getName(), arguments);
                     try {
                         return method.invoke(store, arguments);
                     } catch (InvocationTargetException e) {
