@@ -16,7 +16,7 @@ import org.apache.flink.api.common.state.StateTtlConfig;
 import org.apache.flink.api.common.typeinfo.Types;
 
 /**
- * How the last migrations of the customer at hand have ended, so that they can be told without a search of the topic. A customer can be moved without ever
+ * How the last migrations of the customer at hand have ended, so that they can be reported without a search of the topic. A customer can be moved without ever
  * being accessed, so this state expires by itself and not with the items. Not thread-safe.
  */
 final class RecentMoves {

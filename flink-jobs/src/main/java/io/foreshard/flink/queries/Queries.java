@@ -70,7 +70,7 @@ public final class Queries {
                 && query.getTimestamp() >= timers.currentProcessingTime() - PATIENCE.toMillis();
     }
 
-    /** Begins a report with what both jobs tell. */
+    /** Begins a report with the fields that both jobs fill. */
     public static CustomerReport.Builder report(
             CustomerQuery query, ReportingJob job, TimerService timers, TimeScale timeScale) {
         long clock = timers.currentProcessingTime();

@@ -290,6 +290,16 @@ class OperatorQuestionsIT {
         assertContains(operator.run(3, "status"), "1 in the last hour");
     }
 
+    @Test
+    @Order(11)
+    void anErasedCustomerIsUnknownToTheJobsToo() throws Exception {
+        assertContains(operator.run(0, "erase", "alice", "--yes", "--timeout", "60"), "states of items: 1");
+
+        JsonNode alice = operator.explain("alice", answer -> !answer.path("exists").asBoolean(true));
+        assertEquals(0, alice.path("items").size(), alice::toString);
+        assertEquals(0, alice.path("moves").size(), alice::toString);
+    }
+
     private void awaitKnownToPlanner(String customer) throws Exception {
         assertStays(customer, "NO_DEMAND", "its latest accesses came from its own region", () -> {});
     }

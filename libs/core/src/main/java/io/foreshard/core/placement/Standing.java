@@ -5,7 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the planner would do with one item now, told to an operator. Immutable.
+ * What the planner would do with one item now, in words for an operator. Immutable.
  *
  * @param wanted the region that asks for the item or that it moves to; null if there is none
  * @param reason the cause in words, as a clause

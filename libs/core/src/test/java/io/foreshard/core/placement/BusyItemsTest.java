@@ -155,8 +155,8 @@ class BusyItemsTest {
         assertEquals(EU, visit(EU, 2, SECOND).get(0).target());
     }
 
-    @Test
-    void a_move_on_probation_gives_way_to_accesses_from_a_third_region() {
+    /** Lets a rule lead that goes by the forecast, and forecasts so many accesses per hour from America, very doubtfully. */
+    private void expectAmericans(float perHour) {
         double[] paid = new double[Rule.ALL.length];
         Arrays.fill(paid, 1e6);
         paid[Rule.PLAN_OR_5.index()] = 0;
@@ -164,12 +164,33 @@ class BusyItemsTest {
         visit(US, 1, SECOND);
         visit(EU, 1, SECOND);
         float[][] means = {new float[48]};
-        Arrays.fill(means[0], 1, 48, 1);
+        Arrays.fill(means[0], 1, 48, perHour);
         ExpectedDemand doubtful =
                 new ExpectedDemand(START.toEpochMilli(), 3_600_000, List.of(US), means, new float[] {20});
         var unused = fixture.decider.onScore(fixture.item, new ScoreObservation(now, 1, 1, doubtful, false), now);
         now = START.plus(Duration.ofHours(1));
+    }
+
+    private Standing.Cause cause() {
+        return new Standings(Fixture.SETTINGS, fixture.constraints, fixture.decider).of(fixture.item, now).cause();
+    }
+
+    @Test
+    void a_forecast_that_has_not_paid_before_leaves_too_little_benefit() {
+        RegionPrices prices = new RegionPrices(fixture.topology, 3);
+        for (int i = 0; i < 2_000; i++) {
+            fixture.population.learn(new io.foreshard.core.placement.Stay(US, EU, START, START, 0, 0, null, true, 1_000, -400, 0, 0, false), prices);
+        }
+        expectAmericans(0.4f);
+
+        assertEquals(Standing.Cause.BENEFIT, cause());
+    }
+
+    @Test
+    void a_move_on_probation_gives_way_to_accesses_from_a_third_region() {
+        expectAmericans(1);
         assertEquals(Verdict.PROBATION, ((Move) fixture.tickUntil(now).get(0)).verdict());
+        assertEquals(Standing.Cause.PROBATION, cause());
 
         assertEquals(
                 List.of(AP), visit(AP, 8, SECOND).stream().map(Move::target).toList());
