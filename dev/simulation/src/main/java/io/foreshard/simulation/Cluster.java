@@ -151,8 +151,8 @@ final class Cluster {
         shoppers.forEach(Shopper::start);
         planner.start();
         if (world.hasPolicies) {
- residency.start();
- }
+            residency.start();
+        }
     }
 
     /** No more faults, requests and writes: what has begun is to end. */
@@ -169,7 +169,7 @@ final class Cluster {
         return records().isEmpty()
                 && !Assigner.isUnderWay(etcd)
                 && requests.isWorkedOff()
- && residency.misplaced().isEmpty()
+                && residency.misplaced().isEmpty()
                 && clients.stream().allMatch(Client::isFinished)
                 && shoppers.stream().allMatch(Shopper::isFinished);
     }

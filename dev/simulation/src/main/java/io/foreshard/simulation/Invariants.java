@@ -1,6 +1,5 @@
 package io.foreshard.simulation;
 
-import io.foreshard.core.store.OperationId;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -12,6 +11,7 @@ import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.MutationResult;
 import io.foreshard.core.store.MutationRules;
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
@@ -212,7 +212,9 @@ final class Invariants {
 
     /** A write has reached a store that its sidecar knew to be forbidden. It may change an item that is there, but not be its first one. */
     void wroteWhereForbidden(StoreServer at, ItemId item, OperationId operation, WriteOutcome outcome) {
-        if (outcome instanceof WriteOutcome.Accepted accepted && !accepted.repeated() && cluster.truth(item).versionOf(operation) == 1) {
+        if (outcome instanceof WriteOutcome.Accepted accepted
+                && !accepted.repeated()
+                && cluster.truth(item).versionOf(operation) == 1) {
             throw new Violation("nothing is created where a policy forbids it", item + " at " + at.id());
         }
     }

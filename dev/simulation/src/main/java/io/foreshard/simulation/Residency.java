@@ -50,11 +50,14 @@ final class Residency extends Actor {
         if (!world.profile().isTurmoil()) {
             return;
         }
-        Optional<PartitionId> forbidden = dice.chance(0.2) ? Optional.empty() : Optional.of(dice.pick(cluster.stores).id());
+        Optional<PartitionId> forbidden = dice.chance(0.2)
+                ? Optional.empty()
+                : Optional.of(dice.pick(cluster.stores).id());
         world.log(() -> "the policy for " + customerId + " now forbids " + forbidden);
         int version = versions.size();
         versions.add(forbidden);
-        sidecars.forEach(sidecar -> afterBetween(0, MAX_DELIVERY_MICROS, () -> knownVersions.merge(sidecar, version, Math::max)));
+        sidecars.forEach(sidecar ->
+                afterBetween(0, MAX_DELIVERY_MICROS, () -> knownVersions.merge(sidecar, version, Math::max)));
         afterBetween(0, MAX_GAP_MICROS, this::change);
     }
 
@@ -73,7 +76,10 @@ final class Residency extends Actor {
 
     /** Returns any store but the forbidden one. */
     PartitionId otherThan(PartitionId forbidden) {
-        return dice.pick(cluster.stores.stream().map(StoreServer::id).filter(id -> !id.equals(forbidden)).toList());
+        return dice.pick(cluster.stores.stream()
+                .map(StoreServer::id)
+                .filter(id -> !id.equals(forbidden))
+                .toList());
     }
 
     private void enforce() {
@@ -90,7 +96,8 @@ final class Residency extends Actor {
     List<ItemId> misplaced() {
         return cluster.itemsOf(customerId).stream()
                 .filter(item -> forbids(item, cluster.map.home(item).partition()))
-                .filter(item -> cluster.truth(item).content().at(nowMillis()).value().isPresent())
+                .filter(item ->
+                        cluster.truth(item).content().at(nowMillis()).value().isPresent())
                 .toList();
     }
 }

@@ -1,16 +1,16 @@
 package io.foreshard.simulation;
 
-import io.foreshard.core.store.OperationId;
-import io.foreshard.core.store.Mutation.Expiry;
-import io.foreshard.core.store.Mutation.Condition;
-import io.foreshard.core.store.Mutation;
-import io.foreshard.core.store.ItemValue.StringValue;
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Stamp;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ItemValue.StringValue;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.Mutation.Condition;
+import io.foreshard.core.store.Mutation.Expiry;
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
@@ -36,7 +36,8 @@ final class Sidecar extends Actor {
     private static final long PLACING_MICROS = 500_000;
 
     /** Stands for creating and deleting an item in one step: it raises the version of an absent item, and its value expires at once. */
-    private static final Mutation TRACE = new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
+    private static final Mutation TRACE =
+            new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
 
     final SidecarCache cache = new SidecarCache(world);
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache);
@@ -83,10 +84,13 @@ final class Sidecar extends Actor {
 
     void write(Client.Write write, BiConsumer<Stamp, WriteOutcome.Accepted> then, Runnable givenUp) {
         long token = cache.token(write.item());
-        run(new Writing(write, (stamp, accepted) -> {
-            cache.wrote(write.item(), stamp, token, nowMillis());
-            then.accept(stamp, accepted);
-        }, givenUp));
+        run(new Writing(
+                write,
+                (stamp, accepted) -> {
+                    cache.wrote(write.item(), stamp, token, nowMillis());
+                    then.accept(stamp, accepted);
+                },
+                givenUp));
     }
 
     /** A write on its way, which may have to find a home for a new customer or a new item first. */
@@ -117,18 +121,21 @@ final class Sidecar extends Actor {
                 return;
             }
             StoreServer store = cluster.store(home.partition());
-            send(home, (Consumer<ReadOutcome> answer) -> answer.accept(store.read(write.item(), home.epoch())), read -> {
-                if (!(read instanceof ReadOutcome.Answered answered)) {
-                    refused(((ReadOutcome.Refused) read).refusal(), home);
-                } else if (answered.value().isPresent()) {
-                    super.askHome(home);
-                } else if (answered.version() == 0 && mayBeFirst(home.epoch())) {
-                    place(home);
-                } else {
-                    findAllowedHome(home, answered.version());
-                    refused(new Refusal.AskMap(), home);
-                }
-            });
+            send(
+                    home,
+                    (Consumer<ReadOutcome> answer) -> answer.accept(store.read(write.item(), home.epoch())),
+                    read -> {
+                        if (!(read instanceof ReadOutcome.Answered answered)) {
+                            refused(((ReadOutcome.Refused) read).refusal(), home);
+                        } else if (answered.value().isPresent()) {
+                            super.askHome(home);
+                        } else if (answered.version() == 0 && mayBeFirst(home.epoch())) {
+                            place(home);
+                        } else {
+                            findAllowedHome(home, answered.version());
+                            refused(new Refusal.AskMap(), home);
+                        }
+                    });
         }
 
         private boolean isForbidden(PartitionId store) {
@@ -150,19 +157,26 @@ final class Sidecar extends Actor {
                 new Assigner(cluster, node, write.item()).assign(allowed);
             } else {
                 StoreServer store = cluster.store(home.partition());
-                PartitionStore.Write trace = new PartitionStore.Write(write.item(), home.epoch(), new OperationId(node.name.hashCode(), ++traces), TRACE);
-                call(store.node, "leave a trace", (Consumer<WriteOutcome> answer) -> store.write(trace, answer), left -> migrate.run());
+                PartitionStore.Write trace = new PartitionStore.Write(
+                        write.item(), home.epoch(), new OperationId(node.name.hashCode(), ++traces), TRACE);
+                call(
+                        store.node,
+                        "leave a trace",
+                        (Consumer<WriteOutcome> answer) -> store.write(trace, answer),
+                        left -> migrate.run());
             }
         }
 
         @Override
         void serve(StoreServer store, long epoch, Consumer<WriteOutcome> answer) {
-            store.write(new PartitionStore.Write(write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch)), outcome -> {
-                if (isForbidden(store.id())) {
-                    cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
-                }
-                answer.accept(outcome);
-            });
+            store.write(
+                    new PartitionStore.Write(write.item(), epoch, write.id(), write.mutation(), mayBeFirst(epoch)),
+                    outcome -> {
+                        if (isForbidden(store.id())) {
+                            cluster.invariants.wroteWhereForbidden(store, write.item(), write.id(), outcome);
+                        }
+                        answer.accept(outcome);
+                    });
         }
 
         /** If the assignment takes too long, the write goes to the home by the rule and races with it. */
@@ -174,7 +188,8 @@ final class Sidecar extends Actor {
                 }
             };
             PartitionId near = local.orElseThrow();
-            new Assigner(cluster, node, write.item()).assignNew(isForbidden(near) ? cluster.residency.otherThan(near) : near, proceed);
+            new Assigner(cluster, node, write.item())
+                    .assignNew(isForbidden(near) ? cluster.residency.otherThan(near) : near, proceed);
             afterBetween(0, PLACING_MICROS, () -> {
                 isLate = !isPlaced;
                 proceed.accept(byRule);

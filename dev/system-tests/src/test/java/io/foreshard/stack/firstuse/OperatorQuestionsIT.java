@@ -295,7 +295,8 @@ class OperatorQuestionsIT {
     void anErasedCustomerIsUnknownToTheJobsToo() throws Exception {
         assertContains(operator.run(0, "erase", "alice", "--yes", "--timeout", "60"), "states of items: 1");
 
-        JsonNode alice = operator.explain("alice", answer -> !answer.path("exists").asBoolean(true));
+        JsonNode alice =
+                operator.explain("alice", answer -> !answer.path("exists").asBoolean(true));
         assertEquals(0, alice.path("items").size(), alice::toString);
         assertEquals(0, alice.path("moves").size(), alice::toString);
     }

@@ -172,14 +172,19 @@ class BusyItemsTest {
     }
 
     private Standing.Cause cause() {
-        return new Standings(Fixture.SETTINGS, fixture.constraints, fixture.decider).of(fixture.item, now).cause();
+        return new Standings(Fixture.SETTINGS, fixture.constraints, fixture.decider)
+                .of(fixture.item, now)
+                .cause();
     }
 
     @Test
     void a_forecast_that_has_not_paid_before_leaves_too_little_benefit() {
         RegionPrices prices = new RegionPrices(fixture.topology, 3);
         for (int i = 0; i < 2_000; i++) {
-            fixture.population.learn(new io.foreshard.core.placement.Stay(US, EU, START, START, 0, 0, null, true, 1_000, -400, 0, 0, false), prices);
+            fixture.population.learn(
+                    new io.foreshard.core.placement.Stay(
+                            US, EU, START, START, 0, 0, null, true, 1_000, -400, 0, 0, false),
+                    prices);
         }
         expectAmericans(0.4f);
 

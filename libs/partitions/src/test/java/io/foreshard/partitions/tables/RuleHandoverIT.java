@@ -1,6 +1,5 @@
 package io.foreshard.partitions.tables;
 
-import java.util.function.BiConsumer;
 import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -111,15 +111,20 @@ class RuleHandoverIT {
             assertEquals(Set.of(), new Evacuations(etcd).handovers());
             assertTrue(accepts(shops.store(US), HALF_ASSIGNED));
             assignments.completeAll(); // A sidecar looks for assignments that were left behind.
-            Map.of(EARLY, EU, MOVED, EU, LATE, EU, ASSIGNED, US, HALF_ASSIGNED, US, NEW, US).forEach((item, owner) -> {
-                stores.forEach((id, store) -> assertEquals(id.equals(owner), accepts(store, item), item + " in " + id));
-                assertEquals(
-                        new Home(
-                                owner,
-                                shops.store(owner).inspect(item).effective().epoch()),
-                        map.locate(item).home(),
-                        item.key());
-            });
+            Map.of(EARLY, EU, MOVED, EU, LATE, EU, ASSIGNED, US, HALF_ASSIGNED, US, NEW, US)
+                    .forEach((item, owner) -> {
+                        stores.forEach((id, store) ->
+                                assertEquals(id.equals(owner), accepts(store, item), item + " in " + id));
+                        assertEquals(
+                                new Home(
+                                        owner,
+                                        shops.store(owner)
+                                                .inspect(item)
+                                                .effective()
+                                                .epoch()),
+                                map.locate(item).home(),
+                                item.key());
+                    });
             SQLException tooOld = assertThrows(
                     SQLException.class, () -> Statements.run(olderSnapshot, "INSERT INTO visits VALUES (4, 'old')"));
             assertEquals("40001", tooOld.getSQLState());
