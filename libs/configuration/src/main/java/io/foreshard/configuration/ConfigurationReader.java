@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,24 +83,13 @@ final class ConfigurationReader {
 
     private void read(Option option, List<String> path) {
         List<String> text = elements(option, path);
-        if (isLostPasswordOfUser(path)) {
-            warnings.add("Nobody can log in as " + path.get(2) + ", because the variable for " + name(path)
-                    + " is empty. To admit everybody, write an empty password in the file.");
-            values.put(path, new Secret(UUID.randomUUID().toString()));
-        } else if (text == null && option.type().equals(ValueType.SECRET)) {
+        if (text == null && option.type().equals(ValueType.SECRET)) {
             readSecretFile(path);
         } else if (text == null && option.required()) {
             violations.add(new Violation(name(path), "", option.type().expected(), "Set it: " + option.description()));
         } else if (text != null) {
             parse(option, path, text);
         }
-    }
-
-    /** A secret that a deployment failed to provide arrives as an empty variable, and must not open the sidecar to everybody. */
-    private boolean isLostPasswordOfUser(List<String> path) {
-        return path.size() == 4
-                && path.equals(List.of("sidecar", "users", path.get(2), "password"))
-                && "".equals(environment.get(Option.environmentVariable(path)));
     }
 
     /** The elements as text: from the environment, else the file, else the default; null if there are none. */

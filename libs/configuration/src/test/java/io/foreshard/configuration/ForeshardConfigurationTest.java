@@ -2,7 +2,6 @@ package io.foreshard.configuration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -258,17 +257,6 @@ class ForeshardConfigurationTest {
         assertEquals(
                 List.of("sidecar.users.alice.password is empty, so ANY CLIENT CAN LOG IN as alice. Set a password."),
                 document.warnings(Map.of()));
-    }
-
-    @Test
-    void an_empty_variable_locks_a_user_of_the_sidecar() {
-        ConfigurationDocument document = small().set("sidecar.users.alice.password", new Secret("wonder"));
-        Map<String, String> environment = Map.of("FORESHARD_SIDECAR_USERS_ALICE_PASSWORD", "");
-        Secret password = user(document.toConfiguration(environment), "alice").password();
-        assertNotEquals(new Secret(""), password);
-        assertNotEquals(
-                password, user(document.toConfiguration(environment), "alice").password());
-        assertTrue(document.warnings(environment).toString().contains("Nobody can log in as alice"));
     }
 
     @Test
