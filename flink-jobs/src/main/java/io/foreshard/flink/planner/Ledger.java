@@ -1,5 +1,9 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Topology;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -20,6 +24,7 @@ import java.util.Optional;
 /** Accounts for what the stays of items bring, and reports it while they last and when they are over. Not thread-safe. */
 final class Ledger {
 
+    private final Topology topology;
     private final RegionPrices configured;
     private final double moveCostPerMiB;
     private final ControlGroup controlGroup;
@@ -28,6 +33,7 @@ final class Ledger {
 
     /** @param population learns from it */
     Ledger(PlannerSettings settings, Population population, PlannerMetrics metrics) {
+        this.topology = settings.topology();
         this.population = population;
         this.moveCostPerMiB = settings.placement().moveCostPerMiB();
         this.configured =
@@ -49,22 +55,51 @@ final class Ledger {
         RegionPrices prices = item.placement().prices(configured, moveCostPerMiB);
         long before = book.accesses();
         if (!home.equals(book.home())) {
-            boolean planned = asked.equals(Optional.of(home));
-            double predicted = planned ? item.predictedMillis() : 0;
-            entries.add(ended(item, book.move(home, predicted, item.placement().demand(), prices, now), prices));
-            item.moved(planned);
+            entries.add(arrive(item, record, asked.equals(Optional.of(home)), prices, now));
+        }
+        Optional<Region> origin = book.hasMoved() ? Optional.empty() : originOfMoveTo(home, record);
+        if (origin.isPresent()) {
+            book.cameFrom(origin.get());
+            item.moved(false);
         }
         if (record.value() instanceof AccessRun run) {
             book.observe(Observations.of(run), prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
         }
-        if (!entries.isEmpty() || Long.highestOneBit(book.accesses()) > before) {
+        if (!entries.isEmpty() || origin.isPresent() || Long.highestOneBit(book.accesses()) > before) {
             Stay open = book.open(prices, now);
             entries.add(entry(item, open)
-                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses())
+                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses() + (open.moved() ? ":moved" : ""))
                     .setKind(LedgerKind.OPEN_STAY)
                     .build());
         }
         return entries;
+    }
+
+    /**
+     * Begins the stay at a new home, and returns the one that is over. A run or a score alone shows no move: a new customer's first accesses may be counted
+     * before its first home is in the map. If it was a move after all, its event says so a moment later.
+     */
+    private LedgerEntry arrive(PlannedItem item, PlannerRecord record, boolean planned, RegionPrices prices, Instant now) {
+        Region home = item.placement().homeRegion();
+        if (!planned && record.showsAccesses()) {
+            LedgerEntry over = ended(item, item.book().restart(home, prices, now), prices);
+            item.forgetMove();
+            return over;
+        }
+        double predicted = planned ? item.predictedMillis() : 0;
+        LedgerEntry over = ended(item, item.book().move(home, predicted, item.placement().demand(), prices, now), prices);
+        item.moved(planned);
+        return over;
+    }
+
+    /** Returns the region that the item has come from, if the record reports the success of a move from another region to this one. */
+    private Optional<Region> originOfMoveTo(Region home, PlannerRecord record) {
+        if (!(record.value() instanceof MigrationEvent event)
+                || (event.getState() != MigrationState.COMMITTED && event.getState() != MigrationState.DONE)
+                || !topology.regionOf(new PartitionId(event.getTargetPartition())).equals(Optional.of(home))) {
+            return Optional.empty();
+        }
+        return topology.regionOf(new PartitionId(event.getSourcePartition())).filter(source -> !source.equals(home));
     }
 
     private LedgerEntry ended(PlannedItem item, Stay stay, RegionPrices prices) {

@@ -82,6 +82,12 @@ final class PlannedItem {
         imposed = !asked;
     }
 
+    /** The item is in another region, and no move is known that has brought it there. */
+    void forgetMove() {
+        movedAtMillis = NOT_MOVED;
+        imposed = false;
+    }
+
     Optional<Long> movedAtMillis() {
         return movedAtMillis == NOT_MOVED ? Optional.empty() : Optional.of(movedAtMillis);
     }

@@ -253,6 +253,21 @@ class QueriesHarnessTest {
         }
     }
 
+    @Test
+    void aNewHomeCountsAsAMoveOnlyOnceItsMigrationIsReported() throws Exception {
+        try (PlacementHarness asking = visit(usedAtHome(DEFAULTS, DOC), DOC);
+                PlacementHarness harness = usedAtHome(DEFAULTS, DOC)) {
+            harness.give(PlannerRecord.of(Turns.score(DOC, "us-east-1", 9, VISIT)));
+            assertFalse(openStaysInAmerica(harness).get(0).getMoved(), "it may be the first home of a new customer");
+            assertNull(standing(harness, DOC).getMovedAt());
+
+            harness.give(outcome(asking.requests().get(0), MigrationState.COMMITTED, VISIT));
+            LedgerEntry latest = openStaysInAmerica(harness).get(1);
+            assertTrue(latest.getMoved() && latest.getImposed(), latest::toString);
+            assertEquals("eu-west", latest.getPreviousRegion());
+        }
+    }
+
     private static List<LedgerEntry> openStaysInAmerica(PlacementHarness harness) {
         return harness.ledger().stream()
                 .filter(entry -> entry.getKind() == LedgerKind.OPEN_STAY

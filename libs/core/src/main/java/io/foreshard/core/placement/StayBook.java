@@ -104,6 +104,31 @@ public final class StayBook {
         return over;
     }
 
+    /**
+     * The item turns out to be in another region, without a move.
+     *
+     * @return the stay that is over, or its last part
+     */
+    public Stay restart(Region actual, RegionPrices prices, Instant now) {
+        Stay over = close(prices, now, actual);
+        previous = null;
+        home = actual;
+        savedBefore = 0;
+        return over;
+    }
+
+    /** Returns whether the present stay began with a move. */
+    public boolean hasMoved() {
+        return previous != null;
+    }
+
+    /** The present stay began with a move after all. The accesses that are booked already count as having saved nothing. */
+    public void cameFrom(Region origin) {
+        previous = origin;
+        moved = true;
+        unmoved = paid;
+    }
+
     /** Ends what is booked; the next part begins here, and for one that begins with a move the best in hindsight starts here, too. */
     private Stay close(RegionPrices prices, Instant now, Region next) {
         savedBefore += saved(prices);
