@@ -357,10 +357,12 @@ class ForeshardCommandIT {
         Outcome installed = run("tables", "install", "shop");
         assertEquals(0, installed.code(), installed.out() + installed.err());
         assertTrue(installed.out().contains("CREATE INDEX CONCURRENTLY ON orders (customer_id);"), installed.out());
+        assertTrue(
+                run("tables", "sequences", "shop").out().contains("orders_id_seq counts in steps of 16"),
+                "the installation leaves them alone");
         assertTrue(run("tables", "sequences", "shop").out().startsWith("no sequence"));
         sql(servers.us, "DROP SCHEMA foreshard_tables CASCADE; ALTER SEQUENCE orders_id_seq RESTART");
         assertEquals(1, run("tables", "check", "shop").code(), "one partition has no fence");
-        assertEquals(0, run("tables", "install", "shop", "--keep-sequences").code());
         assertEquals(0, run("tables", "install", "shop").code());
         assertTrue(run("tables", "sequences", "shop").out().startsWith("ok      us-1: sequence orders_id_seq"));
         sql(servers.us, "INSERT INTO customers VALUES (7, 'Cy'), (43, 'Bo')");

@@ -1,12 +1,10 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.schemas.MigrationState;
-import io.foreshard.schemas.MigrationEvent;
-import io.foreshard.core.PartitionId;
-import io.foreshard.core.Topology;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
@@ -16,6 +14,8 @@ import io.foreshard.core.placement.StayBook;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,8 @@ final class Ledger {
         if (!entries.isEmpty() || origin.isPresent() || Long.highestOneBit(book.accesses()) > before) {
             Stay open = book.open(prices, now);
             entries.add(entry(item, open)
-                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses() + (open.moved() ? ":moved" : ""))
+                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses()
+                            + (open.moved() ? ":moved" : ""))
                     .setKind(LedgerKind.OPEN_STAY)
                     .build());
         }
@@ -79,7 +80,8 @@ final class Ledger {
      * Begins the stay at a new home, and returns the one that is over. A run or a score alone shows no move: a new customer's first accesses may be counted
      * before its first home is in the map. If it was a move after all, its event says so a moment later.
      */
-    private LedgerEntry arrive(PlannedItem item, PlannerRecord record, boolean planned, RegionPrices prices, Instant now) {
+    private LedgerEntry arrive(
+            PlannedItem item, PlannerRecord record, boolean planned, RegionPrices prices, Instant now) {
         Region home = item.placement().homeRegion();
         if (!planned && record.showsAccesses()) {
             LedgerEntry over = ended(item, item.book().restart(home, prices, now), prices);
@@ -87,7 +89,8 @@ final class Ledger {
             return over;
         }
         double predicted = planned ? item.predictedMillis() : 0;
-        LedgerEntry over = ended(item, item.book().move(home, predicted, item.placement().demand(), prices, now), prices);
+        LedgerEntry over =
+                ended(item, item.book().move(home, predicted, item.placement().demand(), prices, now), prices);
         item.moved(planned);
         return over;
     }
@@ -96,7 +99,8 @@ final class Ledger {
     private Optional<Region> originOfMoveTo(Region home, PlannerRecord record) {
         if (!(record.value() instanceof MigrationEvent event)
                 || (event.getState() != MigrationState.COMMITTED && event.getState() != MigrationState.DONE)
-                || !topology.regionOf(new PartitionId(event.getTargetPartition())).equals(Optional.of(home))) {
+                || !topology.regionOf(new PartitionId(event.getTargetPartition()))
+                        .equals(Optional.of(home))) {
             return Optional.empty();
         }
         return topology.regionOf(new PartitionId(event.getSourcePartition())).filter(source -> !source.equals(home));

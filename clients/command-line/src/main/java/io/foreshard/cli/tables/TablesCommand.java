@@ -5,16 +5,11 @@ import io.foreshard.cli.CommandGroup;
 import io.foreshard.cli.SignUpCommand;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.TableGroupInstallation;
-import io.foreshard.runtime.VisibleText;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
@@ -80,8 +75,7 @@ public final class TablesCommand extends CommandGroup {
     @Command(
             name = "install",
             description =
-                    "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them."
-                            + " The first installation in a partition also separates the sequences.",
+                    "Adds triggers to the tables that refuse writes for customers who are elsewhere, or updates them.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:Installed in all partitions, perhaps with warnings. With --dry-run nothing was checked.",
@@ -90,11 +84,6 @@ public final class TablesCommand extends CommandGroup {
             })
     static final class Install extends OwnerCommand {
 
-        @Option(
-                names = "--keep-sequences",
-                description = "Changes no sequence, even if partitions would give the same numbers")
-        private boolean keepSequences;
-
         @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
         private boolean dryRun;
 
@@ -102,9 +91,6 @@ public final class TablesCommand extends CommandGroup {
         protected int run() {
             if (!dryRun && !check()) {
                 throw new CommandFailure("nothing was installed: first correct what BLOCKS");
-            }
-            if (!keepSequences) {
-                withPartitions(this::separateSequences);
             }
             forEachPartition((id, installation) -> {
                 Optional<PartitionId> home = home(installation.group());
@@ -116,41 +102,6 @@ public final class TablesCommand extends CommandGroup {
                 }
             });
             return 0;
-        }
-
-        /** The sequences of a group that is installed everywhere are left alone: an upgrade is not to change them. */
-        private void separateSequences(Map<PartitionId, TableGroupInstallation> partitions) {
-            if (partitions.values().stream().allMatch(TableGroupInstallation::isInstalled)) {
-                return;
-            }
-            for (SequenceSeparation separation : SequenceSeparation.plan(partitions, OptionalInt.empty())) {
-                String name = VisibleText.of(separation.sequence());
-                if (dryRun) {
-                    out().println("-- sequence " + name
-                            + " is not separated by this script: run foreshard tables sequences");
-                } else if (separation.isAmple()) {
-                    separateOrWarn(separation, partitions);
-                } else {
-                    out().printf(
-                                    "WARNING sequence %s was not changed: steps of %d would leave only %,d numbers%n",
-                                    name, separation.step(), separation.numbersLeft());
-                    out().println(
-                                    "        make it a bigint or choose a smaller --step, and run foreshard tables sequences");
-                }
-            }
-        }
-
-        /** A sequence may belong to another role than the tables, which is no reason to leave them without a fence. */
-        private void separateOrWarn(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> all) {
-            try {
-                separate(separation, all);
-            } catch (StoreException e) {
-                if (e.code() != StoreException.Code.BROKEN) {
-                    throw e;
-                }
-                out().println("WARNING a sequence was not separated: " + e.getMessage());
-                out().println("        run foreshard tables sequences as its owner");
-            }
         }
 
         /** Where the group was adopted, if it was. */

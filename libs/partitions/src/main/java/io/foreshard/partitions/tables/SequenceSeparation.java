@@ -29,9 +29,6 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
     /** Numbers that the application may use up while the partitions are changed one after the other. */
     private static final long HEADROOM = 10_000;
 
-    /** A sequence is changed without being asked only if each partition keeps this many times the numbers that were used so far. */
-    private static final int AMPLE_FACTOR = 10;
-
     /** The ALTER keeps other sessions from drawing a number until the transaction ends. */
     private static final String CHANGE =
             "ALTER SEQUENCE %1$s INCREMENT BY %3$s; SELECT setval(%2$s, (greatest(nextval(%2$s), %4$s) / %3$s + 1) * %3$s + %5$s);";
@@ -108,11 +105,6 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
     /** Returns how many numbers each partition can give afterwards. */
     public long numbersLeft() {
         return max <= floor ? 0 : Math.max(0, (max - floor) / step - 2);
-    }
-
-    /** Whether so many numbers are left that nobody has to weigh the step against them. */
-    public boolean isAmple() {
-        return numbersLeft() / AMPLE_FACTOR >= floor;
     }
 
     /** Returns the statements for each partition that has to change. They belong into one transaction. */

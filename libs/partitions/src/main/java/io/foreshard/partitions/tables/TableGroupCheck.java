@@ -66,6 +66,6 @@ public final class TableGroupCheck {
                 Severity.WARNING,
                 "sequence " + here.name()
                         + " gives the same numbers in several partitions, so inserts fail after a move",
-                "run foreshard tables sequences, unless the first installation in a partition separates it"));
+                "run foreshard tables sequences"));
     }
 }

@@ -71,6 +71,5 @@ class SequenceSeparationPropertyTest {
                 new PartitionId("a"), sequence(1, 1_000_000_000, true), new PartitionId("b"), sequence(1, 1, false));
         SequenceSeparation plan = SequenceSeparation.of(regions, OptionalInt.empty());
         assertEquals(71, plan.numbersLeft() / 1_000_000); // (2^31 - 10^9) / 16
-        assertFalse(plan.isAmple());
     }
 }
