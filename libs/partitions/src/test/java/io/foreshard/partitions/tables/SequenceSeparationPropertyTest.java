@@ -66,7 +66,7 @@ class SequenceSeparationPropertyTest {
     }
 
     @Test
-    void anIntegerThatIsHalfUsedIsNotAmple() {
+    void anIntegerThatIsHalfUsedHasFewNumbersLeft() {
         Map<PartitionId, Sequence> regions = Map.of(
                 new PartitionId("a"), sequence(1, 1_000_000_000, true), new PartitionId("b"), sequence(1, 1, false));
         SequenceSeparation plan = SequenceSeparation.of(regions, OptionalInt.empty());
