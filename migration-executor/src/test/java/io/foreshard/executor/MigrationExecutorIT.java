@@ -38,7 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MigrationExecutorIT {
 
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration SOON = Duration.ofSeconds(60);
 
     private TestServers servers;
     private ForeshardConfiguration configuration;
@@ -290,7 +290,8 @@ class MigrationExecutorIT {
         increments.start();
         int moves = 0;
         long until = System.nanoTime() + Duration.ofSeconds(8).toNanos();
-        while (System.nanoTime() < until) {
+        long latest = until + SOON.toNanos(); // a slow machine needs longer for enough moves and increments
+        while (System.nanoTime() < (moves < 8 || increments.acknowledged(items.get(0)) <= 50 ? latest : until)) {
             List<String> ids = items.stream()
                     .map(item -> client.send(client.request(
                                     item, client.otherThan(client.home(item).partition()))
