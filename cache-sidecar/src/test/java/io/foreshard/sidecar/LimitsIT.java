@@ -160,18 +160,19 @@ class LimitsIT {
     }
 
     @Test
-    void the_slow_log_holds_the_latest_commands_cut_short_and_no_password() throws IOException {
+    void the_slow_log_holds_the_latest_commands_cut_short_and_no_value_or_password() throws IOException {
         try (RawConnection client = connect()) {
             client.call("CLIENT", "SETNAME", "me");
             client.call("AUTH", "default", "secret");
-            client.call("SET", "c:x", "y".repeat(200));
+            client.call("SET", "c:" + "y".repeat(198), "private");
             String[] many = new String[41];
             java.util.Arrays.fill(many, "c:x");
             many[0] = "EXISTS";
             client.call(many);
             assertEquals(":3\r\n", client.call("SLOWLOG", "LEN"));
             String log = client.call("SLOWLOG", "GET");
-            assertTrue(log.contains("y".repeat(128) + "... (72 more bytes)\r\n"), log);
+            assertTrue(log.contains("y".repeat(126) + "... (72 more bytes)\r\n"), log);
+            assertTrue(log.contains("... (7 bytes)\r\n") && !log.contains("private"), log);
             assertTrue(log.contains("... (10 more arguments)\r\n"), log);
             assertTrue(log.contains("\r\n$2\r\nme\r\n"), log);
             assertTrue(!log.contains("secret"), log);

@@ -21,6 +21,9 @@ public final class SlowLog {
     private static final int MAX_BYTES = 128;
     private static final int SHOWN = 10;
 
+    /** The command and its key. The rest may be a customer's data, which must not outlast its deletion or appear in a region that a policy forbids. */
+    private static final int SHOWN_ARGUMENTS = 2;
+
     /** They carry passwords. */
     private static final Set<String> SECRET = Set.of("auth", "hello");
 
@@ -65,7 +68,10 @@ public final class SlowLog {
         boolean all = request.length <= MAX_ARGUMENTS;
         List<Reply> shown = new ArrayList<>();
         for (int i = 0; i < (all ? request.length : MAX_ARGUMENTS - 1); i++) {
-            shown.add(shortened(request[i]));
+            shown.add(
+                    i < SHOWN_ARGUMENTS
+                            ? shortened(request[i])
+                            : Reply.Bulk.of("... (" + request[i].length + " bytes)"));
         }
         if (!all) {
             shown.add(Reply.Bulk.of("... (" + (request.length - MAX_ARGUMENTS + 1) + " more arguments)"));
