@@ -103,12 +103,13 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         visit.customer().save(context.timerService());
     }
 
+    /** Accesses from before and after the erasure may have been counted together. They are all dropped then. */
     private List<AccessSegment> sinceErasure(Signal.Accesses accesses) {
         long erased = erasures.erasedUpTo(accesses.customerId());
         return erased == Long.MIN_VALUE
                 ? accesses.segments()
                 : accesses.segments().stream()
-                        .filter(segment -> segment.lastMillis() > erased)
+                        .filter(segment -> segment.firstMillis() > erased)
                         .toList();
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Cause;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.MigrationOutcome;
 import io.foreshard.core.placement.PlacementDecider;
@@ -52,7 +53,11 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         }
         Optional<MigrationOutcome.Kind> end = switch (event.getState()) {
             case DONE -> Optional.of(MigrationOutcome.Kind.DONE);
-            case ABORTED -> Optional.of(MigrationOutcome.Kind.ABORTED);
+            case ABORTED ->
+                Optional.of(
+                        event.getCause().equals(Cause.NOTHING_TO_MOVE.name())
+                                ? MigrationOutcome.Kind.NO_DATA
+                                : MigrationOutcome.Kind.ABORTED);
             case REFUSED -> Optional.of(MigrationOutcome.Kind.REFUSED);
             default -> Optional.empty();
         };

@@ -123,6 +123,8 @@ class QueriesHarnessTest {
                     AnalysisHarness.restore(DEFAULTS, harness.snapshot(), harness.offset(), erased + 1)) {
                 restored.access("alice", "doc", "eu-west", erased).access("alice", "new", "us-east", erased + 1);
 
+                restored.accesses("alice", "mixed", new AccessSegment("eu-west", erased - 5, erased + 1, 2, 0, 0, 99));
+
                 List<ItemDemand> demands = restored.ask(EXPLAIN, "alice").getDemands();
                 assertEquals(
                         List.of("new"),

@@ -174,6 +174,21 @@ class QueriesHarnessTest {
     }
 
     @Test
+    void aMoveThatFoundNoDataIsNotRepeatedAtOnce() throws Exception {
+        try (PlacementHarness empty = visit(usedAtHome(DEFAULTS, DOC), DOC);
+                PlacementHarness failed = visit(usedAtHome(DEFAULTS, DOC), DOC)) {
+            MigrationEvent aborted = TestCustomers.event(empty.requests().get(0), MigrationState.ABORTED, 9, VISIT);
+            failed.give(PlannerRecord.of(aborted));
+            empty.give(PlannerRecord.of(MigrationEvent.newBuilder(aborted)
+                    .setCause("NOTHING_TO_MOVE")
+                    .build()));
+
+            assertEquals(2, failed.reach(VISIT.plusSeconds(60)).requests().size());
+            assertEquals(1, empty.reach(VISIT.plusSeconds(60)).requests().size());
+        }
+    }
+
+    @Test
     void askingChangesNoDecision() throws Exception {
         try (PlacementHarness asked = PlacementHarness.open(DEFAULTS);
                 PlacementHarness quiet = PlacementHarness.open(DEFAULTS)) {

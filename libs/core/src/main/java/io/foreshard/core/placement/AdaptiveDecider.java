@@ -82,7 +82,9 @@ final class AdaptiveDecider implements PlacementDecider {
             item.moves.succeed(now.toEpochMilli());
         } else {
             item.moves.fail(now.toEpochMilli(), gate.cooldown(item).toMillis());
-            item.lookAgainAt(item.moves.coolUntil());
+            if (outcome.kind() != MigrationOutcome.Kind.NO_DATA) { // that changes only with a write, which brings a run
+                item.lookAgainAt(item.moves.coolUntil());
+            }
         }
     }
 

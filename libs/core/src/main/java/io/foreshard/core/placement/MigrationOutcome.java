@@ -17,6 +17,8 @@ public record MigrationOutcome(Region target, Kind kind, Instant eventTime) {
     public enum Kind {
         DONE,
         ABORTED,
-        REFUSED
+        REFUSED,
+        /** It was aborted because the item has no data, as when a client has asked for a key that does not exist. */
+        NO_DATA
     }
 }
