@@ -22,11 +22,11 @@ groups:
   - name: foreshard-sidecars
     rules:
       - alert: ForeshardPartitionUnreachable
-        expr: foreshard_home_up == 0
+        expr: foreshard_home_up == 0 or foreshard_executor_partition_up == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The sidecar {{ $labels.instance }} cannot reach the partition {{ $labels.partition }}.'
+          summary: '{{ $labels.instance }} cannot reach the partition {{ $labels.partition }}.'
           runbook_url: docs/runbook.md#a-server-is-unavailable
 
       - alert: ForeshardRegionalCacheDown
@@ -162,6 +162,16 @@ groups:
 
   - name: foreshard-jobs
     rules:
+      - alert: ForeshardJobMissing
+        expr: |
+          absent(flink_jobmanager_job_numRestarts{job_name="AccessPatternAnalyzer"})
+          or absent(flink_jobmanager_job_numRestarts{job_name="MigrationPlanner"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The job {{ $labels.job_name }} does not run, or Flink is not scraped.'
+          runbook_url: docs/runbook.md#scores-and-moves-are-late
+
       - alert: ForeshardCheckpointsFail
         expr: increase(flink_jobmanager_job_numberOfFailedCheckpoints{job_name=~"AccessPatternAnalyzer|MigrationPlanner"}[15m]) > 2
         labels: {severity: warning}

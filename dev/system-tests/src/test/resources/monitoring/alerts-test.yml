@@ -15,7 +15,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: eu, partition: us-1}
             exp_annotations:
-              summary: The sidecar eu cannot reach the partition us-1.
+              summary: eu cannot reach the partition us-1.
               runbook_url: docs/runbook.md#a-server-is-unavailable
 
   - name: frozen items are reported only if their executor commits none
@@ -90,3 +90,31 @@ tests:
             exp_annotations:
               summary: No executor runs, so nothing moves and frozen items stay frozen.
               runbook_url: docs/runbook.md#a-process-is-down
+
+  - name: a partition that no client needs just now is reported by the executors
+    interval: 15s
+    input_series:
+      - {series: 'foreshard_home_up{instance="eu", partition="us-1"}', values: '1x20'}
+      - {series: 'foreshard_executor_partition_up{instance="executor", partition="us-1"}', values: '1 0x20'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ForeshardPartitionUnreachable
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: executor, partition: us-1}
+            exp_annotations:
+              summary: executor cannot reach the partition us-1.
+              runbook_url: docs/runbook.md#a-server-is-unavailable
+
+  - name: a job that is gone is reported while the other one runs
+    interval: 1m
+    input_series:
+      - {series: 'flink_jobmanager_job_numRestarts{job_name="AccessPatternAnalyzer"}', values: '0x20'}
+      - {series: 'flink_jobmanager_job_numRestarts{job_name="MigrationPlanner"}', values: '0 0 stale'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ForeshardJobMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job_name: MigrationPlanner}
+            exp_annotations:
+              summary: The job MigrationPlanner does not run, or Flink is not scraped.
+              runbook_url: docs/runbook.md#scores-and-moves-are-late

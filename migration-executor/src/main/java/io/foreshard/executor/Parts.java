@@ -87,6 +87,7 @@ final class Parts {
         this.runner = resources.add(new MigrationRunner(settings, plane, stores.byPartition(), limits, reporter));
         metrics.watch(runner);
         metrics.watch(limits, stores.byPartition().keySet());
+        metrics.watch(stores);
         metrics.watch(outbox);
         metrics.watch(() -> controls);
         this.clocks = new ClockWatch(

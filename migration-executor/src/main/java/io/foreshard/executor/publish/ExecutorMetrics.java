@@ -8,6 +8,7 @@ import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.Recovery;
+import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.etcd.OperatorControls;
 import io.micrometer.core.instrument.Counter;
@@ -136,6 +137,18 @@ public final class ExecutorMetrics {
             Gauge.builder("foreshard.clock.skew.seconds", () -> clocks.skewSeconds(partition))
                     .tag("partition", partition.name())
                     .register(registry);
+        }
+    }
+
+    /** Shows which partitions have answered their last probe. A sidecar only notices an outage when a client needs that partition. */
+    public void watch(Stores stores) {
+        for (PartitionId partition : stores.byPartition().keySet()) {
+            gauge(
+                    "partition.up",
+                    "1 if a partition has answered its last probe",
+                    () -> stores.status(partition).reachable() ? 1 : 0,
+                    "partition",
+                    partition.name());
         }
     }
 

@@ -90,6 +90,7 @@ final class EraseCommandIT {
 
         RawSearch after = deployment.search();
         assertEquals(List.of(), after.find("zoe-secret"));
+        assertEquals(3, deployment.attempt("explain", "zoe", "--timeout", "1").code());
         assertTrue(after.lines().containsAll(bobBefore));
         // On a slow machine the sidecars may not have published the change log in time, and the record then says so.
         List<String> places = after.places("zoe").stream()
@@ -200,6 +201,8 @@ final class EraseCommandIT {
         }
         assertEquals(2, deployment.attempt("erase", "kim:profile", "--yes").code());
         assertEquals(2, deployment.attempt("erase", "", "--yes").code());
+        assertEquals(
+                3, deployment.attempt("erase", "kmi", "--yes", "--timeout", "1").code());
         assertEquals("kept", get("eu", "kim:profile"));
     }
 

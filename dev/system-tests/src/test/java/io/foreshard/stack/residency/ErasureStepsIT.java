@@ -312,6 +312,7 @@ final class ErasureStepsIT {
                         .toList());
 
         String record = deployment.run("erase", "anna", "--yes", "--timeout", "1");
+        System.out.println(record); // the example of docs/erasure.md
 
         RawSearch left = deployment.search();
         assertEquals(List.of(), left.find("secret-anna"));
