@@ -12,6 +12,7 @@ import io.foreshard.configuration.Secret;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.operations.Operations;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PostgresServer;
@@ -369,8 +370,14 @@ class ForeshardCommandIT {
         Outcome twice = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(twice.err().contains("with rows in two partitions: 43;"), twice.err());
         sql(servers.us, "DELETE FROM customers WHERE id = 43");
-        Outcome adopted = run("adopt", "shop", "--partition", "eu-1");
-        assertEquals(0, adopted.code(), adopted.err());
+        Outcome adopted;
+        try (Operations console =
+                Operations.open(configuration, configuration.regions().get(0), Duration.ofSeconds(1))) {
+            var unused = console.explain("42", "shop");
+            adopted = run("adopt", "shop", "--partition", "eu-1");
+            assertEquals(0, adopted.code(), adopted.err());
+            assertEquals(true, console.explain("42", "shop").exists(), "a running console learns of the adoption");
+        }
         assertTrue(adopted.out().startsWith("customers who stay in us-1: 1"), adopted.out());
         assertTrue(run("map", "get", "7:shop").out().startsWith("7:shop\tus-1"));
         sql(servers.us, "UPDATE customers SET name = 'Di' WHERE id = 7");

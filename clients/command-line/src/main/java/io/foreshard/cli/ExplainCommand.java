@@ -16,7 +16,12 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  foreshard explain alice", "  foreshard explain alice:cart --json"},
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:Explained.", "1:An error.", "2:Wrong use.", "3:No store holds this customer or item."})
+        exitCodeList = {
+            "0:Explained.",
+            "1:An error, or a store that may hold it has not answered.",
+            "2:Wrong use.",
+            "3:No store holds this customer or item."
+        })
 final class ExplainCommand extends DeploymentCommand {
 
     private static final int NOT_FOUND = 3;
@@ -45,7 +50,11 @@ final class ExplainCommand extends DeploymentCommand {
         } else {
             print(explanation);
         }
-        return explanation.exists() ? 0 : NOT_FOUND;
+        Boolean exists = explanation.exists();
+        if (exists == null) {
+            throw new CommandFailure("whether the customer has data is not known");
+        }
+        return exists ? 0 : NOT_FOUND;
     }
 
     private void print(Explanation explanation) {

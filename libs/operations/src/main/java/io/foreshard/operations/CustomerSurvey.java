@@ -4,6 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Erasures;
@@ -64,7 +65,9 @@ final class CustomerSurvey {
         PartitionId newItems = map.homeOfCustomer(customer).partition();
         if (new Erasures(servers.etcd()).unfinished().containsKey(customer)) {
             warnings.add("The customer is being erased, and is refused until a run of foreshard erase ends.");
+            allStoresAnswered = false;
         }
+        map.rule().ifPresent(servers::follow);
         Set<String> stored = storedItems();
         Optional<Map<ReportingJob, CustomerReport>> answers =
                 ofJobs.await(why -> warn("The jobs cannot be asked", why));
@@ -112,7 +115,7 @@ final class CustomerSurvey {
         return new Explanation(
                 now,
                 customer,
-                exists,
+                exists || allStoresAnswered ? Boolean.valueOf(exists) : null,
                 controlGroup,
                 newItems.name(),
                 sentences,
@@ -171,12 +174,16 @@ final class CustomerSurvey {
         return Answer.ask(threads, () -> hasData(new ItemId(customer, item)) ? List.of(item) : List.of());
     }
 
+    /** A customer of a table group that was erased or has only signed up has a record, but no rows. */
     private boolean hasData(ItemId item) {
-        return servers.store(map.locate(item).home().partition())
-                .inspect(item, PartitionStore.NO_OPERATIONS)
-                .snapshot()
-                .flatMap(ItemSnapshot::value)
-                .isPresent();
+        PartitionId home = map.locate(item).home().partition();
+        return !home.equals(Erasures.CLOSED)
+                && servers.store(home)
+                        .inspect(item, PartitionStore.NO_OPERATIONS)
+                        .snapshot()
+                        .flatMap(ItemSnapshot::value)
+                        .filter(value -> !(value instanceof RowsValue rows && rows.size() == 0))
+                        .isPresent();
     }
 
     /** Copies in a former or a future home are left out. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a customer lives, and why. Immutable.
  *
- * @param exists whether any store holds data of the customer, or of the item that was asked for
+ * @param exists whether any store holds data of the customer, or of the item that was asked for; absent if a store has not answered or an erasure has not ended
  * @param controlGroup whether the customer is in the control group, which the planner never moves
  * @param newItemsPartition where new items of the customer are created
  * @param sentences what applies to the whole customer
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record Explanation(
         Instant time,
         String customer,
-        boolean exists,
+        @Nullable Boolean exists,
         boolean controlGroup,
         String newItemsPartition,
         List<String> sentences,

@@ -134,8 +134,13 @@ public final class Operations implements AutoCloseable {
 
     /** Lets migrations copy the item, but not switch its home. */
     public ActionResult hold(ItemId item, Author author) {
+        String limit = item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                ? ". That does not hold the customer's other items: name each, or pin the customer with a policy"
+                : "";
         return control(
-                author, keys -> keys.hold(item, author.reason()), item + " is held: migrations copy it and wait");
+                author,
+                keys -> keys.hold(item, author.reason()),
+                item + " is held: migrations copy it and wait" + limit);
     }
 
     /** Ends the hold of an item. */
@@ -170,7 +175,16 @@ public final class Operations implements AutoCloseable {
     /** @param region absent to end the pause of all regions; pauses of single regions and items then remain */
     public ActionResult resume(@Nullable Region region, Author author) {
         if (region == null) {
-            return control(author, ControlKeys::resumeAll, "this pause has ended: everything");
+            return act(author, () -> {
+                new ControlKeys(servers.etcd(), author.name()).resumeAll();
+                List<String> remaining = Controls.read(servers, Instant.now()).all().stream()
+                        .filter(control -> control.kind() == Control.Kind.PAUSE_REGION
+                                || control.kind() == Control.Kind.PAUSE_ITEM)
+                        .map(Control::subject)
+                        .toList();
+                return "this pause has ended: everything"
+                        + (remaining.isEmpty() ? "" : "; still paused: " + String.join(", ", remaining));
+            });
         }
         requireKnown(region);
         return control(author, keys -> keys.resume(region), "this pause has ended: " + region);

@@ -4,6 +4,7 @@ import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
@@ -60,6 +61,7 @@ public final class Servers implements AutoCloseable {
     private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
     private final Map<Topic, ReliableProducer> producers = new ConcurrentHashMap<>();
     private final Map<Topic, Readers> readers = new ConcurrentHashMap<>();
+    private Map<String, PartitionId> tableGroups = Map.of();
     private @Nullable EtcdClient etcd;
     private @Nullable Admin admin;
 
@@ -118,6 +120,14 @@ public final class Servers implements AutoCloseable {
     /** @throws OperationException if the configuration has no such partition */
     public AsyncPartitionStore store(PartitionId id) {
         return stores.computeIfAbsent(id, unused -> resources.add(openStore(configuration, partition(id), from)));
+    }
+
+    /** A store reads the default rule once, so it is opened anew when a table group was adopted. The old one may be in use, and is closed with the rest. */
+    synchronized void follow(DefaultRule rule) {
+        if (!rule.tableGroups().equals(tableGroups)) {
+            tableGroups = rule.tableGroups();
+            stores.clear();
+        }
     }
 
     PartitionConfiguration partition(PartitionId id) {

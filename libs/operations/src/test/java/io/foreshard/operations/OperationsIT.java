@@ -2,6 +2,7 @@ package io.foreshard.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -216,12 +217,23 @@ class OperationsIT {
     void withoutTheJobsAnExplanationHasWhatTheServersKnow() {
         Explanation explanation = operations.explain("c5", null);
         assertEquals(List.of("Customer c5 is in none of the stores that have answered."), explanation.sentences());
+        assertNull(explanation.exists());
         assertEquals(List.of("c5"), customers(explanation.moves()));
         assertEquals(3, explanation.warnings().size(), explanation::toString);
         assertTrue(
                 explanation.warnings().get(2).startsWith("The planner did not answer within 1 s"),
                 explanation::toString);
         assertThrows(IllegalArgumentException.class, () -> operations.explain("", null));
+    }
+
+    @Test
+    void theEndOfAGeneralPauseNamesThePausesThatRemain() {
+        Author bea = new Author("bea", "maintenance");
+        operations.pause(EU, bea);
+        String answer = operations.resume(null, bea).text();
+        operations.resume(EU, bea);
+
+        assertTrue(answer.endsWith("still paused: eu"), answer);
     }
 
     @Test

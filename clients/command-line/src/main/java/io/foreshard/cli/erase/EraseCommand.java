@@ -32,9 +32,17 @@ import picocli.CommandLine.Parameters;
             "The customer is refused for some seconds, and is empty afterwards. If the command is interrupted, the"
                     + " customer stays refused until you run it again."
         },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:Erased.",
+            "1:An error.",
+            "2:Wrong use.",
+            "3:No store knew this id, so check its spelling. Caches and jobs have forgotten it."
+        },
         footer = "%nExample: foreshard erase anna --yes --json > erasure.json")
 public final class EraseCommand extends DeploymentCommand {
 
+    private static final int UNKNOWN_CUSTOMER = 3;
     private static final int MAX_TIMEOUT_SECONDS = 600;
 
     @Parameters(paramLabel = "CUSTOMER", description = "The customer's id, which is no pattern")
@@ -72,7 +80,7 @@ public final class EraseCommand extends DeploymentCommand {
             } else {
                 record.print(out());
             }
-            return 0;
+            return record.known() ? 0 : UNKNOWN_CUSTOMER;
         }
     }
 

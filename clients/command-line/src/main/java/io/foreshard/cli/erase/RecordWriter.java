@@ -4,6 +4,7 @@ import io.foreshard.cli.erase.ErasureRecord.Erased;
 import io.foreshard.cli.erase.ErasureRecord.Expiring;
 import io.foreshard.cli.erase.ErasureRecord.Staying;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.partitions.erasure.CustomerErasure.Outcome;
@@ -82,6 +83,15 @@ final class RecordWriter {
                     "copies in memory",
                     "when the sidecar reads the change log, or else evicts them; none is served after " + stale,
                     null));
+            expires.add(new Expiring(
+                    "sidecars",
+                    "the names of keys in SLOWLOG",
+                    "when later commands replace them, or at SLOWLOG RESET",
+                    null));
+            stays.add(new Staying(
+                    "stores",
+                    "keys that begin with the id, but are binary or longer than " + ItemId.MAX_BYTES + " bytes",
+                    "unless a key rule covers them, each is a customer of its own"));
         }
     }
 
@@ -176,7 +186,7 @@ final class RecordWriter {
         retention.forEach((topic, kept) ->
                 byTime.computeIfAbsent(kept, first -> new ArrayList<>()).add(topic));
         byTime.forEach((kept, names) -> {
-            String what = "the id, keys and accesses in " + String.join(", ", names);
+            String what = "the id, keys, accesses and reasons for moves in " + String.join(", ", names);
             if (kept.isPresent()) {
                 Instant by = roundedUp(now.plus(kept.get()));
                 expires.add(new Expiring(KAFKA, what, "by " + by, by));
