@@ -115,7 +115,7 @@ final class CustomerSurvey {
         return new Explanation(
                 now,
                 customer,
-                exists || allStoresAnswered ? Boolean.valueOf(exists) : null,
+                (exists || allStoresAnswered) ? Boolean.valueOf(exists) : null,
                 controlGroup,
                 newItems.name(),
                 sentences,
