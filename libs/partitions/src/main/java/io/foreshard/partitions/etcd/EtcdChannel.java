@@ -73,12 +73,17 @@ final class EtcdChannel implements AutoCloseable {
     boolean failed(Client used, ControlPlaneException failure) {
         boolean denied = failure.code() == Code.DENIED;
         if (denied
-                ? !password.equals(currentPassword())
+                ? hasPasswordChanged()
                 : failure.code() == Code.UNREACHABLE
                         && System.nanoTime() - createdOrAnsweredNanos > REPLACE_AFTER.toNanos()) {
             replace(used);
         }
         return denied && used != client;
+    }
+
+    /** Waits for a replacement that is under way, which has noted the new password and not yet published its client. */
+    private synchronized boolean hasPasswordChanged() {
+        return !password.equals(currentPassword());
     }
 
     private String currentPassword() {
