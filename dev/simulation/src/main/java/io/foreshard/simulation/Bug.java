@@ -70,6 +70,10 @@ enum Bug {
     PARKING_OVERWRITES_PARKED,
     /** A parked cooldown is resumed although an executor of an earlier release has begun another migration of the item. */
     RESUME_OVERWRITES_RECORD,
+    /** The old copy is deleted after the cooldown without a look at the new home. */
+    COOLDOWN_DELETES_UNCONFIRMED,
+    /** An abort drops the target's copy without a look at the home. */
+    ABORT_DROPS_UNCONFIRMED,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

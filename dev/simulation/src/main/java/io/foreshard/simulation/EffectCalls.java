@@ -1,12 +1,16 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.DeletionGuard;
+import io.foreshard.core.migration.DeletionGuard.Evidence;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
@@ -50,6 +54,8 @@ final class EffectCalls extends Actor {
             inspect(inspect);
         } else if (effect instanceof Effect.Send send) {
             command(send, attempt::signal);
+        } else if (effect instanceof Effect.Delete deletion) {
+            delete(deletion);
         } else if (effect instanceof Effect.SendBoth both) {
             command(both.first(), half(0, Signals::ofBothCommands));
             command(both.second(), half(1, Signals::ofBothCommands));
@@ -71,6 +77,34 @@ final class EffectCalls extends Actor {
                 attempt.signal(join.apply(halves[0], halves[1]));
             }
         };
+    }
+
+    private void delete(Effect.Delete deletion) {
+        boolean drops = deletion.send().command().kind() == StoreCommand.Kind.DROP;
+        if (world.has(drops ? Bug.ABORT_DROPS_UNCONFIRMED : Bug.COOLDOWN_DELETES_UNCONFIRMED)) {
+            command(deletion.send(), attempt::signal);
+        } else {
+            holding(deletion.send().partition(), copy -> confirm(deletion, copy, deletion.home()));
+        }
+    }
+
+    /** Model stores have no standbys. */
+    private void confirm(Effect.Delete deletion, Holding copy, Home home) {
+        holding(home.partition(), atHome -> {
+            Optional<Home> next = atHome.successorAfter(home.epoch());
+            if (next.isPresent()) {
+                confirm(deletion, copy, next.get());
+            } else {
+                DeletionGuard.objection(deletion, new Evidence(copy, home, atHome, List.of()), false, at.ticket())
+                        .ifPresentOrElse(attempt::signal, () -> command(deletion.send(), attempt::signal));
+            }
+        });
+    }
+
+    /** A late answer is dropped, as the executor drops it: it would be old evidence. */
+    private void holding(PartitionId partition, Consumer<Holding> then) {
+        StoreServer to = cluster.store(partition);
+        ask(to.node, "holding", () -> Holding.of(to.store.inspect(attempt.item, PartitionStore.NO_OPERATIONS)), then);
     }
 
     private void inspect(Effect.Inspect inspect) {
@@ -142,6 +176,7 @@ final class EffectCalls extends Actor {
         if (!outcome.done()
                 && attempt.awaits(at.ticket())
                 && isCurrent
+                && !world.hasRolledBack
                 && !isOvertaken
                 && !isOutdated
                 && !isHandedOver) {

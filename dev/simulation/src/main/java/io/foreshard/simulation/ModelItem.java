@@ -45,6 +45,17 @@ final class ModelItem {
         this.inheritance = inheritance;
     }
 
+    /** Returns what a backup would keep. */
+    ModelItem copy() {
+        ModelItem copy = new ModelItem(id, inheritance);
+        copy.own = own;
+        copy.content = content;
+        copy.version = version;
+        copy.operations.putAll(operations);
+        copy.rows = rows;
+        return copy;
+    }
+
     /** @param atHome whether the customer's rows are here at first */
     void adoptRows(boolean atHome) {
         rows = Optional.of(ModelRows.NONE);

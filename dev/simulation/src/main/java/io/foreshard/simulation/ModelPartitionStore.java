@@ -155,6 +155,11 @@ public final class ModelPartitionStore implements PartitionStore {
         items.values().forEach(held -> held.becomeOwnedBy(rules.afterRestart(held.own())));
     }
 
+    /** Returns to an earlier state of one item. */
+    synchronized void restore(ModelItem backup) {
+        items.put(backup.id, backup);
+    }
+
     @Override
     public synchronized List<ReadOutcome> read(List<Located> located) {
         if (located.size() > MAX_READS) {

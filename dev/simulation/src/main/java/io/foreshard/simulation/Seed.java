@@ -40,6 +40,9 @@ final class Seed {
     private static void run(World world, Cluster cluster) {
         world.log(() -> "faults: " + world.profile());
         cluster.start();
+        Rollback rollback = new Rollback(cluster);
+        runUntil(world, cluster, world.dice.between(0, TURMOIL_MICROS));
+        rollback.backUp();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();
         // What is still under way may come late, but must not do harm.
@@ -52,6 +55,9 @@ final class Seed {
             throw new Violation("every migration ends, and nothing stays frozen for ever", cluster.unfinished());
         }
         cluster.invariants.checkEnd();
+        if (world.endsWithRollback) {
+            rollback.run();
+        }
     }
 
     private static void runUntil(World world, Cluster cluster, long untilMicros) {

@@ -179,6 +179,8 @@ final class SmallCluster {
         } else if (pending instanceof Effect.CutOver both) {
             bag.add(new Delayed(both.commit(), at.epoch()));
             bag.add(new Delayed(both.prepare(), at.epoch()));
+        } else if (pending instanceof Effect.Delete deletion) {
+            bag.add(new Delayed(deletion.send(), at.epoch()));
         } else if (changes) {
             bag.add(new Delayed(pending, at.epoch()));
         }
@@ -271,6 +273,9 @@ final class SmallCluster {
     }
 
     private static String name(Effect effect) {
+        if (effect instanceof Effect.Delete deletion) {
+            return name(deletion.send());
+        }
         return effect instanceof Effect.Send send
                 ? send.command().kind() + " " + send.command().fence() + " at " + send.partition()
                 : effect.getClass().getSimpleName();

@@ -2,6 +2,8 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.DeletionGuard;
+import io.foreshard.core.migration.DeletionGuard.Evidence;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
@@ -10,12 +12,14 @@ import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.simulation.SmallState.Etcd;
 import io.foreshard.simulation.SmallState.Store;
+import java.util.List;
 import java.util.Optional;
 
 /** What an effect does to a small state, in one atomic step, and what it answers. Stateless. */
@@ -47,6 +51,8 @@ record SmallEffects(StoreRules rules) {
             return new Done(state.with(after), new Signal.Removed(ticket));
         } else if (effect instanceof Effect.Inspect inspect) {
             return inspect(state, inspect, ticket);
+        } else if (effect instanceof Effect.Delete deletion) {
+            return delete(state, deletion, epoch, ticket);
         } else if (effect instanceof Effect.Send send) {
             return command(state, send.partition(), send.command(), ticket);
         }
@@ -74,6 +80,24 @@ record SmallEffects(StoreRules rules) {
         boolean aborts = record.state() == MigrationState.ABORTING;
         return new Done(
                 aborts ? after.with(after.clients().afterAbort(epoch)) : after, new Signal.Persisted(ticket, stored));
+    }
+
+    private Done delete(SmallState state, Effect.Delete deletion, long epoch, long ticket) {
+        Home home = deletion.home();
+        Holding atHome = holding(state, home.partition());
+        Optional<Home> next = atHome.successorAfter(home.epoch());
+        Evidence evidence = new Evidence(
+                holding(state, deletion.send().partition()),
+                next.orElse(home),
+                next.map(later -> holding(state, later.partition())).orElse(atHome),
+                List.of());
+        return DeletionGuard.objection(deletion, evidence, false, ticket)
+                .map(objection -> new Done(state, objection))
+                .orElseGet(() -> perform(state, deletion.send(), epoch, ticket));
+    }
+
+    private Holding holding(SmallState state, PartitionId id) {
+        return Holding.of(held(state, id, PartitionStore.NO_OPERATIONS));
     }
 
     private Done inspect(SmallState state, Effect.Inspect inspect, long ticket) {

@@ -20,6 +20,7 @@ final class Tally {
     long committed;
     long aborted;
     long parked;
+    long rolledBack;
 
     /** How often each fault met a migration in each state. */
     private final Map<Fault, Map<MigrationState, Long>> met = new EnumMap<>(Fault.class);
@@ -38,6 +39,7 @@ final class Tally {
         committed += other.committed;
         aborted += other.aborted;
         parked += other.parked;
+        rolledBack += other.rolledBack;
         other.met.forEach((fault, row) -> row.forEach((state, times) -> met(state, fault, times)));
     }
 

@@ -22,6 +22,12 @@ final class World {
     /** In half of the seeds that park, one executor is of an earlier release and does not know of parked records. */
     final boolean hasEarlierRelease;
 
+    /** Two of five seeds end with a {@link Rollback}. */
+    final boolean endsWithRollback;
+
+    /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
+    boolean hasRolledBack;
+
     final List<String> story = new ArrayList<>();
     final Tally tally = new Tally();
     final StoreRules rules;
@@ -32,6 +38,7 @@ final class World {
         this.hasPolicies = seed % 4 == 0;
         this.parks = seed % 3 != 1;
         this.hasEarlierRelease = seed % 3 == 2;
+        this.endsWithRollback = seed % 5 < 2;
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);

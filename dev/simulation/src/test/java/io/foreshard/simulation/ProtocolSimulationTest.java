@@ -31,6 +31,7 @@ class ProtocolSimulationTest {
                 report.tally().committed + report.tally().aborted >= 2 * FIXED_SEEDS,
                 () -> report.tally().committed + " commits");
         assertTrue(report.tally().parked >= FIXED_SEEDS / 2, () -> report.tally().parked + " parked");
+        assertTrue(report.tally().rolledBack >= FIXED_SEEDS / 10, () -> report.tally().rolledBack + " rollbacks");
         for (Fault fault : Fault.values()) {
             assertTrue(report.tally().count(MigrationState.FROZEN, fault) > 0, () -> fault + " while frozen");
         }

@@ -63,6 +63,13 @@ record Controls(List<Control> all) {
                 .toList();
     }
 
+    /** Returns the first pause that keeps the old copy of an item which has moved between these regions. */
+    Optional<Control> pausing(ItemId item, Collection<String> regions) {
+        return concerning(item, List.of(), regions).stream()
+                .filter(control -> control.kind() != ControlEntry.Kind.HOLD)
+                .findFirst();
+    }
+
     /** Returns the first hold or pause that keeps the item from moving between these regions. */
     Optional<Control> stopping(ItemId item, Collection<String> regions) {
         return concerning(item, List.of(), regions).stream().findFirst();

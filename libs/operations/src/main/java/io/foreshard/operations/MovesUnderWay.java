@@ -91,7 +91,8 @@ record MovesUnderWay(
     }
 
     private boolean isCoolingDown(MigrationRecord record) {
-        return record.state() == MigrationState.COOLDOWN && trouble(record).isEmpty();
+        return record.state() == MigrationState.COOLDOWN
+                && (waitsFor(record).isPresent() || trouble(record).isEmpty());
     }
 
     LiveMove describe(MigrationRecord record) {
@@ -132,15 +133,29 @@ record MovesUnderWay(
                 "The whole customer is being moved to " + move.target() + ", item by item.");
     }
 
-    /** Holds and pauses stop a move before it freezes its item, and not afterwards. */
+    /** Holds and pauses stop a move before it freezes its item. Afterwards only a pause matters, which keeps an old copy that is due. */
     private Optional<Control> waitsFor(MigrationRecord record) {
-        if (controls.all().isEmpty() || record.state().compareTo(MigrationState.FROZEN) >= 0) {
+        boolean beforeFreeze = record.state().compareTo(MigrationState.FROZEN) < 0;
+        if (controls.all().isEmpty() || !(beforeFreeze || isDueForDeletion(record))) {
             return Optional.empty();
         }
         List<String> regions = List.of(
                 servers.regionOf(record.sourceHome().partition().name()),
                 servers.regionOf(record.target().name()));
-        return controls.stopping(record.item(), regions);
+        return beforeFreeze ? controls.stopping(record.item(), regions) : controls.pausing(record.item(), regions);
+    }
+
+    /** A clean-up that is blocked needs an operator, whether or not it is paused as well. */
+    private boolean isDueForDeletion(MigrationRecord record) {
+        return record.state() == MigrationState.COOLDOWN
+                && !blockedCleanUps.containsKey(record.migrationId())
+                && now.isAfter(record.stateSince().plus(cooldown()));
+    }
+
+    private Duration cooldown() {
+        return servers.configuration()
+                .timeScale()
+                .toClockDuration(servers.configuration().executor().cooldown());
     }
 
     private Optional<String> trouble(MigrationRecord record) {
@@ -165,7 +180,7 @@ record MovesUnderWay(
         Instant afterCopy = record.stateSince().plus(executor.migrationDeadline());
         Instant due = switch (record.state()) {
             case FROZEN, COMMITTED, RELEASING -> record.stateSince();
-            case COOLDOWN -> afterCopy.plus(servers.configuration().timeScale().toClockDuration(executor.cooldown()));
+            case COOLDOWN -> afterCopy.plus(cooldown());
             case CLEANING, DONE, ABORTING, ABORTED -> afterCopy;
             case PLANNED, REGISTERED, COPYING, CATCHING_UP, SHADOWING, READY ->
                 record.verdict() == Verdict.PROBATION

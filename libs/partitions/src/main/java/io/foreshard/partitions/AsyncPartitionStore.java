@@ -3,6 +3,7 @@ package io.foreshard.partitions;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
@@ -29,6 +30,11 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     /** As {@link #inspect(ItemId, long)}, without blocking. */
     CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter);
+
+    /** Returns what the store holds of an item, without reading its data. Does not block. */
+    CompletableFuture<Holding> holdingAsync(ItemId item);
+
+    Standbys standbys();
 
     @Override
     default CommandOutcome execute(ItemId item, StoreCommand command) {

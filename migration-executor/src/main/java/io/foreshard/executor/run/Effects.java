@@ -1,13 +1,17 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.DeletionGuard;
+import io.foreshard.core.migration.DeletionGuard.Evidence;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.Signal.Answer;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
@@ -16,6 +20,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.CutoverReservation;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.MigrationRecords;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +38,9 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
     CompletableFuture<Answer> perform(Effect effect, Migration at) {
         CompletableFuture<Answer> answer;
         try {
-            answer = answer(effect, at.epoch(), at.ticket());
+            answer = effect instanceof Effect.Delete deletion
+                    ? delete(deletion, at)
+                    : answer(effect, at.epoch(), at.ticket());
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -95,6 +102,31 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
         }
         return records.readActive(((Effect.ReadRecord) effect).item())
                 .thenApply(found -> new Signal.Seen(ticket, found));
+    }
+
+    private CompletableFuture<Answer> delete(Effect.Delete deletion, Migration at) {
+        Effect.Send send = deletion.send();
+        return store(send.partition())
+                .holdingAsync(send.item())
+                .thenCompose(copy -> evidence(send.item(), copy, deletion.home(), deletion.ownedSince()))
+                .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, limits.isPaused(at), at.ticket())
+                        .map(CompletableFuture::<Answer>completedFuture)
+                        .orElseGet(() -> answer(send, at.epoch(), at.ticket())));
+    }
+
+    /**
+     * Asks the home, and follows it if an executor of an earlier release has moved the item further. The standbys come first: if the home fails over between
+     * the two questions, the second one is then answered by the new primary.
+     */
+    private CompletableFuture<Evidence> evidence(ItemId item, Holding copy, Home home, Instant ownedSince) {
+        AsyncPartitionStore store = store(home.partition());
+        return store.standbys()
+                .behind(ownedSince)
+                .thenCompose(behind -> store.holdingAsync(item)
+                        .thenCompose(atHome -> atHome.successorAfter(home.epoch())
+                                .map(next -> evidence(item, copy, next, clock.instant()))
+                                .orElseGet(() ->
+                                        CompletableFuture.completedFuture(new Evidence(copy, home, atHome, behind)))));
     }
 
     private CompletableFuture<CommandOutcome> execute(Effect.Send effect) {
@@ -202,6 +234,11 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
     static long roundTrips(Effect effect, RunSettings settings) {
         if (effect instanceof Effect.Send send) {
             return distant(send.partition(), settings);
+        }
+        if (effect instanceof Effect.Delete deletion) {
+            return 2
+                    * (roundTrips(deletion.send(), settings)
+                            + distant(deletion.home().partition(), settings));
         }
         if (effect instanceof Effect.SendBoth both) {
             return roundTrips(both.first(), settings) + roundTrips(both.second(), settings);

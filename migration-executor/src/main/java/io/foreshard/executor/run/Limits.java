@@ -76,6 +76,10 @@ public final class Limits {
         return (from.isPresent() && to.isPresent()) ? now.isPaused(item, from.get(), to.get()) : now.allPaused();
     }
 
+    boolean isPaused(Migration at) {
+        return isPaused(at.record().item(), at.source(), at.target());
+    }
+
     /** Returns whether an operator has stopped migrations into a partition. */
     public boolean isDraining(PartitionId partition) {
         return controls.get().isDraining(partition);
@@ -112,8 +116,7 @@ public final class Limits {
 
     /** Returns how long a migration has to wait before it asks again, if an operator keeps it from freezing its item or the executor is stopping. */
     Optional<Hold> operatorHold(Migration at) {
-        ItemId item = at.record().item();
-        return stopping || isHeld(item) || isPaused(item, at.source(), at.target())
+        return stopping || isHeld(at.record().item()) || isPaused(at)
                 ? Optional.of(new Hold(PAUSED_POLL, Optional.empty()))
                 : Optional.empty();
     }

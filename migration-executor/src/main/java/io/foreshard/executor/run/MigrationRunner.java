@@ -311,6 +311,10 @@ public final class MigrationRunner implements AutoCloseable {
         return running.values();
     }
 
+    boolean isAllPaused() {
+        return limits.isAllPaused();
+    }
+
     /** Returns the time at or before which a cooldown must have begun to be over now. */
     Instant cooledIfSince() {
         return context.clock().instant().minus(context.settings().limits().cooldown());

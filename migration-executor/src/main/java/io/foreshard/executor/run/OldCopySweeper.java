@@ -35,7 +35,7 @@ public final class OldCopySweeper {
     /** The deletion of a customer's rows counts as this many of items, because it cannot share a transaction. */
     private static final int WEIGHT_OF_ROWS = 8;
 
-    /** Blocked deletions stay in this executor's memory. Beyond this number in a partition, further old copies wait in etcd. */
+    /** Blocked and paused deletions stay in this executor's memory. Beyond this number in a partition, further old copies wait in etcd. */
     private static final int MAX_BLOCKED = 5_000;
 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(50);
@@ -86,8 +86,10 @@ public final class OldCopySweeper {
     /** Returns whether more is due, and can be resumed soon. */
     private boolean sweep() {
         boolean more = false;
-        for (PartitionId source : partitions.stores().byPartition().keySet()) {
-            more |= sweep(source);
+        if (!runner.isAllPaused()) {
+            for (PartitionId source : partitions.stores().byPartition().keySet()) {
+                more |= sweep(source);
+            }
         }
         count();
         return more;
@@ -148,11 +150,11 @@ public final class OldCopySweeper {
         return resumed;
     }
 
-    /** A deletion that a store refuses leaves its place to others. One that gets no answer from a store that is down does not, as the next would fare no better. */
+    /** A deletion that is refused or paused leaves its place to others. One that gets no answer from a store that is down does not, as the next would fare no better. */
     private synchronized int room(PartitionId source) {
         boolean reachable = partitions.stores().status(source).reachable();
         int busy = deletionsIn(source).stream()
-                .filter(one -> !reachable || one.obstacle().isEmpty())
+                .filter(one -> !reachable || (one.obstacle().isEmpty() && !one.isDeletionPaused()))
                 .flatMap(one -> one.migration().stream())
                 .mapToInt(at -> weight(at.record().item()))
                 .sum();

@@ -33,6 +33,9 @@ final class RunningMigration {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMigration.class);
     private static final Duration HELD_POLL = Duration.ofMillis(500);
 
+    /** Thousands of deletions may wait for the end of a pause, and none is urgent. */
+    private static final Duration PAUSED_DELETION_POLL = Duration.ofSeconds(1);
+
     private final RunnerContext context;
     private final Listener listener;
     private final Retries retries = new Retries();
@@ -158,6 +161,13 @@ final class RunningMigration {
     /** Returns what blocks the clean-up. */
     synchronized Optional<String> obstacle() {
         return ended ? Optional.empty() : retries.obstacle();
+    }
+
+    /** Returns whether the old copy is due, and stays because an operator has paused migrations. */
+    synchronized boolean isDeletionPaused() {
+        return migration != null
+                && migration.phase() == Phase.DELETING
+                && context.limits().isPaused(migration);
     }
 
     synchronized boolean hasEnded() {
@@ -359,7 +369,7 @@ final class RunningMigration {
                 .dividedBy(100);
     }
 
-    /** Performs an effect, unless it would freeze the item and may not yet. */
+    /** Performs an effect, unless it would freeze the item or delete its old copy and may not yet. */
     private synchronized void pass(Effect effect, Migration at) {
         if (!isCurrent(at)) {
             return;
@@ -367,7 +377,9 @@ final class RunningMigration {
         if (at.phase() == Phase.INTENDING && !frozen && !mayFreeze(at, () -> pass(effect, at))) {
             return;
         }
-        if (effect instanceof Effect.RemoveRecord remove) {
+        if (isDeletionPaused()) {
+            var unused = context.after(PAUSED_DELETION_POLL, () -> pass(effect, at));
+        } else if (effect instanceof Effect.RemoveRecord remove) {
             announceEnd(remove, at);
         } else {
             perform(effect, at);

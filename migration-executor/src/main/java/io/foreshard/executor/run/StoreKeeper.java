@@ -79,6 +79,7 @@ final class StoreKeeper implements Runnable {
         long start = System.nanoTime();
         PartitionStore.Size size = store.size();
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start);
+        store.standbys().notePosition();
         if (outages.recovered()) {
             LOG.info("partition {} answers again", store.id());
         }

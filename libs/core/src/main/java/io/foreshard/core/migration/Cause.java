@@ -18,7 +18,7 @@ public enum Cause {
     ABORT_REQUESTED,
     /** The source holds no copy: an item that was never written is not moved. */
     NOTHING_TO_MOVE,
-    /** The source does not own the item. */
+    /** The source does not own the item, or only at an earlier epoch than the map has. */
     SOURCE_NOT_OWNER,
     /** A store did not obey a command. */
     STORE_REFUSED,

@@ -4,6 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreCommand;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What the shell has to do for a migration, once; its answer is a {@link Signal.Answer} with the ticket. */
@@ -54,6 +55,15 @@ public sealed interface Effect {
 
     /** A fenced command to a store. Answers EXECUTED or REJECTED. */
     record Send(ItemId item, PartitionId partition, StoreCommand command) implements Effect {}
+
+    /**
+     * A command that deletes a copy. The shell first asks the stores, and sends the command only if {@link DeletionGuard} has no objection. It asks again for
+     * every try. Answers as {@link Send} does, or FAILED with the objection.
+     *
+     * @param home has to confirm that it holds the item
+     * @param ownedSince clock time by which that store had become the home; its standbys must have everything up to then
+     */
+    record Delete(Send send, Home home, Instant ownedSince) implements Effect {}
 
     /**
      * Two commands to two stores that may happen in any order, sent at the same time: one round trip for both. Answers REJECTED with the

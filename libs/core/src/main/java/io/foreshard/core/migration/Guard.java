@@ -2,6 +2,7 @@ package io.foreshard.core.migration;
 
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import java.time.Instant;
@@ -38,6 +39,13 @@ enum Guard {
     /** The source holds no copy: it was never written, or a successor has moved it on and cleaned up. */
     SOURCE_EMPTY(at -> at.read().source().snapshot().isEmpty()),
     SOURCE_NOT_OWNER(at -> at.read().source().effective().role() != Role.OWNER),
+    /**
+     * The source owns the item at an earlier epoch than the map has. If it has gone back in time, its copy must not replace the newer one that the target may
+     * have kept.
+     */
+    SOURCE_BEHIND(Context::isSourceBehind),
+    /** The source is behind, but may only be waiting for a new default rule, which reaches the stores within seconds. */
+    SOURCE_BEHIND_FOR_NOW(at -> at.isSourceBehind() && at.migration.attempt() + 1 < at.limits.storeAttempts()),
     /** The copy is the source's, or as close behind as it will get, and the move is certain. */
     VERIFIED_CERTAIN(at -> at.migration.isCertain() && at.isVerified()),
     VERIFIED(Context::isVerified),
@@ -99,6 +107,13 @@ enum Guard {
 
         CommandOutcome outcome() {
             return ((Signal.Executed) signal).outcome();
+        }
+
+        boolean isSourceBehind() {
+            OwnerRecord source = signal instanceof Signal.Read read
+                    ? read.source().effective()
+                    : outcome().record();
+            return source.epoch() < migration.record().sourceHome().epoch();
         }
 
         boolean isVerified() {

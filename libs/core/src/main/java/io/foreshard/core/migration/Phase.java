@@ -50,7 +50,7 @@ public enum Phase {
     RETIRING(MigrationState.RELEASING, MigrationState.COOLDOWN),
     /** The end of the cooldown. */
     COOLING(MigrationState.COOLDOWN, null),
-    /** The delete of the source's copy. */
+    /** The delete of the source's copy, once the target has confirmed that it still holds the move. */
     DELETING(MigrationState.CLEANING, null),
     /** The removal of the record of a finished move. */
     FINISHING(MigrationState.CLEANING, null),
@@ -58,7 +58,7 @@ public enum Phase {
     DECIDING_ABORT(null, MigrationState.ABORTING),
     /** The thaw of the source. */
     THAWING(MigrationState.ABORTING, null),
-    /** The drop of the target's copy. */
+    /** The drop of the target's copy, once the source has confirmed that it still holds the item. */
     DROPPING(MigrationState.ABORTING, null),
     /** The removal of the record of an aborted move. */
     CLOSING(MigrationState.ABORTING, null),

@@ -5,10 +5,15 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.StoreCommand;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What each phase asks the shell to do. Pure. */
 final class PhaseEffects {
+
+    /** The times in a record may come from another executor, whose clock is assumed to differ by less than this. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     private PhaseEffects() {}
 
@@ -32,15 +37,29 @@ final class PhaseEffects {
                 new Effect.SendBoth(
                         send(at, at.target(), new StoreCommand.Activate(fence)),
                         send(at, at.source(), new StoreCommand.Release(fence, at.target())));
-            case DELETING -> send(at, at.source(), new StoreCommand.DeleteReleased(fence));
+            case DELETING ->
+                new Effect.Delete(
+                        send(at, at.source(), new StoreCommand.DeleteReleased(fence)),
+                        new Home(at.target(), at.epoch()),
+                        surelyAfter(at.record().stateSince(), at));
             case FINISHING -> remove(at, MigrationState.DONE);
             case THAWING -> send(at, at.source(), new StoreCommand.Thaw(fence));
-            case DROPPING -> send(at, at.target(), new StoreCommand.Drop(fence));
+            case DROPPING ->
+                new Effect.Delete(
+                        send(at, at.target(), new StoreCommand.Drop(fence)),
+                        at.record().sourceHome(),
+                        surelyAfter(at.record().createdAt(), at));
             case CLOSING -> remove(at, MigrationState.ABORTED);
             case CHECKING -> new Effect.ReadRecord(at.record().item());
             case WAITING, COOLING, COMPLETED, ABORTED, REFUSED, STOPPED -> null;
         };
         return Optional.ofNullable(effect);
+    }
+
+    /** Returns a time of this executor's clock that is not before a time in the record. */
+    private static Instant surelyAfter(Instant recorded, Migration at) {
+        Instant withSkew = recorded.plus(MAX_CLOCK_SKEW);
+        return withSkew.isBefore(at.phaseSince()) ? withSkew : at.phaseSince();
     }
 
     private static Effect.Commit commit(Migration at) {

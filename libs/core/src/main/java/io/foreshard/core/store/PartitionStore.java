@@ -47,9 +47,10 @@ public interface PartitionStore extends AutoCloseable {
     void initialize(DefaultRule rule);
 
     /**
-     * The default rule that the store goes by, whoever gave it; works before {@link #initialize}. Empty if this store cannot report it.
+     * The default rule that the store goes by, whoever gave it; works before {@link #initialize}. Empty if it was never initialized, or is of a kind
+     * that cannot report its rule.
      *
-     * @throws StoreException if it was never initialized, or cannot be reached
+     * @throws StoreException if it cannot be reached
      */
     default Optional<DefaultRule> heldRule() {
         return Optional.empty();

@@ -24,6 +24,7 @@ final class MigrationSamples {
     static final PartitionId SOURCE = new PartitionId("eu-west-1");
     static final PartitionId TARGET = new PartitionId("us-east-1");
     static final ItemId ITEM = ItemId.parse("anna:cart");
+    static final long SOURCE_EPOCH = 5;
     static final long EPOCH = 77;
     static final MigrationLimits LIMITS = new MigrationLimits(
             Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofMillis(500), 2, 2, 0, Duration.ofSeconds(1), 3);
@@ -45,7 +46,7 @@ final class MigrationSamples {
         return new MigrationRecord(
                 "m-1",
                 ITEM,
-                new Home(SOURCE, 5),
+                new Home(SOURCE, SOURCE_EPOCH),
                 TARGET,
                 MigrationState.REGISTERED,
                 1,
@@ -75,13 +76,20 @@ final class MigrationSamples {
     }
 
     static Held held(Role role, Optional<ItemSnapshot> copy, long shadowReads) {
-        OwnerRecord own = new OwnerRecord(role, 5, Fence.NONE, false, false, Optional.empty());
-        return new Held(own, own, copy, shadowReads);
+        return held(role, SOURCE_EPOCH, copy, shadowReads);
+    }
+
+    static Held held(Role role, long epoch, Optional<ItemSnapshot> copy, long shadowReads) {
+        return new Held(owner(role, epoch), owner(role, epoch), copy, shadowReads);
+    }
+
+    static OwnerRecord owner(Role role, long epoch) {
+        return new OwnerRecord(role, epoch, Fence.NONE, false, false, Optional.empty());
     }
 
     /** As a freeze answers. */
     static CommandOutcome frozen(long version, Optional<ItemSnapshot> copy) {
-        return new CommandOutcome(true, OwnerRecord.NONE, version, copy);
+        return new CommandOutcome(true, owner(Role.FROZEN, SOURCE_EPOCH), version, copy);
     }
 
     /** As a store refuses that has obeyed an attempt of this epoch. */
@@ -91,6 +99,6 @@ final class MigrationSamples {
     }
 
     static CommandOutcome outcome(boolean done, long version) {
-        return new CommandOutcome(done, OwnerRecord.NONE, version);
+        return new CommandOutcome(done, owner(Role.OWNER, SOURCE_EPOCH), version);
     }
 }

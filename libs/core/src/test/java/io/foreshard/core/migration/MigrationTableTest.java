@@ -2,6 +2,7 @@ package io.foreshard.core.migration;
 
 import static io.foreshard.core.migration.MigrationSamples.LIMITS;
 import static io.foreshard.core.migration.MigrationSamples.SMALL_COPIES;
+import static io.foreshard.core.migration.MigrationSamples.SOURCE_EPOCH;
 import static io.foreshard.core.migration.MigrationSamples.START;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -163,6 +164,9 @@ class MigrationTableTest {
 
     private CommandOutcome obeyed(Migration at) {
         long version = random.nextInt(8) == 0 ? 2 : 3;
+        if (at.phase() == Phase.FREEZING && random.nextInt(20) == 0) {
+            return new CommandOutcome(true, MigrationSamples.owner(Role.FROZEN, SOURCE_EPOCH - 1), version);
+        }
         boolean brings = (at.phase() == Phase.FREEZING || at.phase() == Phase.FETCHING) && random.nextInt(8) > 0;
         return brings
                 ? MigrationSamples.frozen(version, Optional.of(MigrationSamples.copy(version)))
@@ -178,6 +182,7 @@ class MigrationTableTest {
                 at.ticket(),
                 MigrationSamples.held(
                         foreign ? Role.RELEASED : Role.OWNER,
+                        random.nextInt(at.attempt() > 0 ? 3 : 20) == 0 ? SOURCE_EPOCH - 1 : SOURCE_EPOCH,
                         empty ? Optional.empty() : Optional.of(MigrationSamples.copy(version)),
                         0),
                 Optional.of(MigrationSamples.held(

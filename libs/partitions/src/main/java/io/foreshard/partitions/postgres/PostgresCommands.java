@@ -3,9 +3,11 @@ package io.foreshard.partitions.postgres;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
@@ -33,7 +35,7 @@ final class PostgresCommands implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresCommands.class);
     private static final int MAX_BATCH = 64;
-    private static final Answer NOTHING = new Answer(Optional.empty(), Optional.empty(), false);
+    private static final Answer NOTHING = new Answer(Optional.empty(), Optional.empty(), Optional.empty(), false);
 
     private final PartitionOptions options;
     private final PostgresPool pool;
@@ -44,9 +46,11 @@ final class PostgresCommands implements AutoCloseable {
     /**
      * @param outcome nothing if there was no command, or if the store goes by another rule
      * @param held nothing if it was not asked for, or is too large to come along
+     * @param holding is present whenever what is held was asked for, however large it is
      * @param isBusy whether the item is being written to: a freeze that waits for that would hold up the others
      */
-    private record Answer(Optional<CommandOutcome> outcome, Optional<Held> held, boolean isBusy) {}
+    private record Answer(
+            Optional<CommandOutcome> outcome, Optional<Held> held, Optional<Holding> holding, boolean isBusy) {}
 
     PostgresCommands(PartitionOptions options, PostgresPool pool, PostgresReads reads) {
         this.options = options;
@@ -79,13 +83,22 @@ final class PostgresCommands implements AutoCloseable {
                 .thenApply(answer -> answer.held().orElseThrow());
     }
 
+    /** A shared batch leaves large values out, so its answer is enough. */
+    CompletableFuture<Holding> holding(DefaultRule rule, ItemId item) {
+        StoreCall call = new StoreCall(rule, item, Optional.empty(), PartitionStore.NO_OPERATIONS);
+        return shared(call).thenApply(answer -> answer.holding().orElseThrow());
+    }
+
+    private CompletableFuture<Answer> shared(StoreCall call) {
+        return shared.call(call, call.isUrgent()).exceptionallyCompose(failure -> afterFailure(call, failure));
+    }
+
     /** In a transaction of its own if it holds the others up, or might, or if one of them failed. */
     private CompletableFuture<Answer> answer(StoreCall call) {
         if (call.goesAlone()) {
             return single.call(call, call.isUrgent());
         }
-        return shared.call(call, call.isUrgent())
-                .exceptionallyCompose(failure -> afterFailure(call, failure))
+        return shared(call)
                 .thenCompose(answer -> isComplete(call, answer)
                         ? CompletableFuture.completedFuture(answer)
                         : single.call(call, call.isUrgent()));
@@ -155,7 +168,11 @@ final class PostgresCommands implements AutoCloseable {
                 row.next();
                 reads.clock().answered(row.getLong("now"), sentNanos, receivedNanos);
                 Answer before = answers.getOrDefault(call, NOTHING);
-                answers.put(call, new Answer(before.outcome(), held(row, call), before.isBusy()));
+                OwnerRecord own = PostgresRows.owner(row);
+                Holding holding = new Holding(own, reads.effective(row, call.item(), own), row.getLong("version"));
+                answers.put(
+                        call,
+                        new Answer(before.outcome(), held(row, call, holding), Optional.of(holding), before.isBusy()));
             }
         }
         return calls.stream().map(call -> answers.getOrDefault(call, NOTHING)).toList();
@@ -171,19 +188,18 @@ final class PostgresCommands implements AutoCloseable {
     private static Answer outcome(ResultSet row) throws SQLException {
         String name = row.getString("outcome");
         if (name.equals("BUSY") || name.equals("RULE")) {
-            return new Answer(Optional.empty(), Optional.empty(), name.equals("BUSY"));
+            return new Answer(Optional.empty(), Optional.empty(), Optional.empty(), name.equals("BUSY"));
         }
         var outcome = new CommandOutcome(name.equals("DONE"), PostgresRows.owner(row), row.getLong("version"));
-        return new Answer(Optional.of(outcome), Optional.empty(), false);
+        return new Answer(Optional.of(outcome), Optional.empty(), Optional.empty(), false);
     }
 
-    private Optional<Held> held(ResultSet row, StoreCall call) throws SQLException {
+    private static Optional<Held> held(ResultSet row, StoreCall call, Holding holding) throws SQLException {
         if ("LARGE".equals(row.getString("kind"))) {
             return Optional.empty();
         }
-        OwnerRecord own = PostgresRows.owner(row);
-        OwnerRecord effective = reads.effective(row, call.item(), own);
-        return Optional.of(new Held(own, effective, snapshot(row, call), row.getLong("shadow_reads")));
+        return Optional.of(
+                new Held(holding.own(), holding.effective(), snapshot(row, call), row.getLong("shadow_reads")));
     }
 
     private static Optional<ItemSnapshot> snapshot(ResultSet row, StoreCall call) throws SQLException {

@@ -37,7 +37,7 @@ public final class PostgresFailures {
     /** A table group cannot show that a move or a deletion is safe. */
     private static final String UNSAFE = "FS006";
 
-    private static final String NO_PRIVILEGE = "42501";
+    static final String NO_PRIVILEGE = "42501";
 
     /** The class of violated constraints, whose detail names the row. */
     private static final String VIOLATION = "23";

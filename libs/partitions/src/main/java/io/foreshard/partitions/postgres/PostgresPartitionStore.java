@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
@@ -21,9 +22,11 @@ import io.foreshard.partitions.CutoverWorker;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
+import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.etcd.Located;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A partition in a PostgreSQL database of its own. One round trip for each operation of a client; every commit is
@@ -54,6 +59,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final PostgresCommands commands;
     private final RowItems rows;
     private final KnownRule rule;
+    private final Standbys standbys;
 
     /**
      * Opens no connection yet: a store that is down is reported by the first operation.
@@ -68,6 +74,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.commands = new PostgresCommands(options, pool, reads);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
+        this.standbys = new Standbys(options, () -> pool.read(PostgresStandbys::progress), InstantSource.system());
     }
 
     @Override
@@ -85,7 +92,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Optional<DefaultRule> heldRule() {
-        return Optional.of(pool.read(PostgresSchema::rule));
+        return pool.read(PostgresSchema::heldRule);
     }
 
     @Override
@@ -152,13 +159,25 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public CompletableFuture<Held> inspectAsync(ItemId item, long operationsAfter) {
-        return rule.isKnown()
-                ? inspect(rule.get(), item, operationsAfter)
-                : CompletableFuture.supplyAsync(rule::read).thenCompose(read -> inspect(read, item, operationsAfter));
+        return byRule(known ->
+                known.isOfTables(item) ? rows.inspect(known, item) : commands.inspect(known, item, operationsAfter));
     }
 
-    private CompletableFuture<Held> inspect(DefaultRule known, ItemId item, long operationsAfter) {
-        return known.isOfTables(item) ? rows.inspect(known, item) : commands.inspect(known, item, operationsAfter);
+    @Override
+    public CompletableFuture<Holding> holdingAsync(ItemId item) {
+        return byRule(known -> known.isOfTables(item) ? rows.holding(known, item) : commands.holding(known, item));
+    }
+
+    /** Reads the rule first if this process has not initialized the store. */
+    private <T> CompletableFuture<T> byRule(Function<DefaultRule, CompletableFuture<T>> question) {
+        return rule.isKnown()
+                ? question.apply(rule.get())
+                : CompletableFuture.supplyAsync(rule::read).thenCompose(question);
+    }
+
+    @Override
+    public Standbys standbys() {
+        return standbys;
     }
 
     @Override
@@ -298,8 +317,10 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public List<String> warnings() {
-        return pool.read(
-                connection -> Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)));
+        return pool.read(connection -> Stream.concat(
+                        Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)).stream(),
+                        PostgresStandbys.warnings(connection).stream())
+                .toList());
     }
 
     private void readClock() {
@@ -318,6 +339,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void close() {
+        standbys.close();
         commands.close();
         rows.close();
         pool.close();

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,13 @@ record PostgresSchema(PartitionId id) {
                 connection,
                 "SELECT rule_epoch, rule_partitions FROM foreshard.partition",
                 row -> RuleText.parse(row.getLong(1), row.getString(2)));
+    }
+
+    /** Returns empty if the store was never initialized. */
+    static Optional<DefaultRule> heldRule(Connection connection) throws SQLException {
+        return holds(connection, "to_regclass('foreshard.partition') IS NOT NULL")
+                ? Optional.of(rule(connection))
+                : Optional.empty();
     }
 
     private DefaultRule takeOver(Connection connection, DefaultRule given) throws SQLException {

@@ -3,6 +3,7 @@ package io.foreshard.partitions.postgres;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreCommand;
@@ -23,6 +24,9 @@ public interface RowItems extends AutoCloseable {
 
     /** What is held of an item. Does not block. */
     CompletableFuture<Held> inspect(DefaultRule rule, ItemId item);
+
+    /** As {@link #inspect}, without measuring the rows. Does not block. */
+    CompletableFuture<Holding> holding(DefaultRule rule, ItemId item);
 
     /**
      * Those of all customers.

@@ -5,6 +5,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemContent;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.OwnerRecord;
@@ -113,6 +114,11 @@ record RedisAnswers(PartitionOptions options) {
         Optional<ItemSnapshot> snapshot =
                 snapshot(row, new Columns(VERSION, OPERATIONS), rows.number(0), operationsAfter);
         return Optional.of(new Held(row.owner(0), effective(rows, row, item), snapshot, row.number(SHADOW_READS)));
+    }
+
+    Holding holding(RedisRows rows, ItemId item) {
+        RedisRows row = rows.list(FIRST_ROW);
+        return new Holding(row.owner(0), effective(rows, row, item), row.number(VERSION));
     }
 
     /** Judges the answer of {@code read_values.lua} to the reads of these items. */

@@ -6,6 +6,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
@@ -20,10 +21,12 @@ import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
 import io.foreshard.partitions.etcd.Located;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -59,6 +62,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private final StoreClock clock = new StoreClock();
     private final RedisAnswers answers;
     private final KnownRule rule;
+    private final Standbys standbys;
 
     /** Opens no connection yet: a store that is down is reported by the first operation. */
     public RedisPartitionStore(PartitionOptions options) {
@@ -67,6 +71,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         this.answers = new RedisAnswers(options);
         this.rule = new KnownRule(
                 options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
+        this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 
     @Override
@@ -103,7 +108,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public Optional<DefaultRule> heldRule() {
-        return Optional.of(rule.read());
+        return connections.ask(client -> client.exists("fs:meta")) ? Optional.of(rule.read()) : Optional.empty();
     }
 
     @Override
@@ -219,6 +224,18 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
                     .map(CompletableFuture::completedFuture)
                     .orElseGet(() -> inspectLarge(item, operationsAfter));
         });
+    }
+
+    @Override
+    public CompletableFuture<Holding> holdingAsync(ItemId item) {
+        return connections
+                .shared(RedisScripts.READ, reading("", 0, 0).item(item), true, false)
+                .thenApply(rows -> answers.holding(rows, item));
+    }
+
+    @Override
+    public Standbys standbys() {
+        return standbys;
     }
 
     private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {
@@ -393,6 +410,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public void close() {
+        standbys.close();
         connections.close();
     }
 

@@ -37,6 +37,9 @@ final class RedisRequirements {
         if (isOld(version)) {
             warnings.add("runs Redis " + version + "; expected " + MIN_MAJOR_VERSION + ".0 or later");
         }
+        if (settings.isEmpty()) {
+            warnings.add("does not allow INFO, so old copies are deleted without waiting for its replicas");
+        }
         boolean configIsAllowed = addConfiguration(client, settings);
         String policy = settings.getOrDefault("maxmemory_policy", "noeviction");
         if (policy.startsWith("allkeys")) {

@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.CommandRules;
 import io.foreshard.core.store.CommandRules.Decision;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.OwnerRecord;
@@ -75,8 +76,16 @@ final class CustomerRecords {
     }
 
     Held inspect(DefaultRule rule, ItemId item) {
+        return inspect(rule, item, MAX_MEASURED_ROWS);
+    }
+
+    Holding holding(DefaultRule rule, ItemId item) {
+        return Holding.of(inspect(rule, item, 1));
+    }
+
+    private Held inspect(DefaultRule rule, ItemId item, int maxRows) {
         return pool.read(connection -> Statements.one(
-                connection, STATE, row -> held(rule, item, row), item.itemId(), item.customerId(), MAX_MEASURED_ROWS));
+                connection, STATE, row -> held(rule, item, row), item.itemId(), item.customerId(), maxRows));
     }
 
     private Held held(DefaultRule rule, ItemId item, ResultSet row) throws SQLException {

@@ -3,6 +3,7 @@ package io.foreshard.partitions.tables;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.CommandOutcome;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.OwnerRecord;
@@ -112,6 +113,11 @@ public final class TableGroupStore implements RowItems {
     @Override
     public CompletableFuture<Held> inspect(DefaultRule rule, ItemId item) {
         return queued(false, () -> records.inspect(rule, item));
+    }
+
+    @Override
+    public CompletableFuture<Holding> holding(DefaultRule rule, ItemId item) {
+        return queued(false, () -> records.holding(rule, item));
     }
 
     @Override

@@ -1,0 +1,95 @@
+package io.foreshard.core.migration;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.store.Holding;
+import io.foreshard.core.store.Role;
+import io.foreshard.core.store.StoreCommand;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether a copy may be deleted. That a move was committed proves only what the new home held at that time. The home may since have failed over to a
+ * standby that missed the move, or have been restored from a backup, and the copy that is due for deletion is then the last one. Every deletion therefore
+ * needs a fresh answer of the home. All methods are pure functions.
+ */
+public final class DeletionGuard {
+
+    private DeletionGuard() {}
+
+    /**
+     * What the stores have just answered. Immutable.
+     *
+     * @param copy what the store holds that is to delete its copy
+     * @param home the home of the deletion, or the last of its {@link Holding#successorAfter successors}
+     * @param atHome what that home holds
+     * @param standbysBehind the names of that home's standbys which may lack the move
+     */
+    public record Evidence(Holding copy, Home home, Holding atHome, List<String> standbysBehind) {}
+
+    /**
+     * Returns why the copy has to stay for now, as the answer to the effect, or empty if the command may be sent.
+     *
+     * @param paused whether an operator has paused the item's migrations
+     */
+    public static Optional<Signal.Failed> objection(
+            Effect.Delete deletion, Evidence evidence, boolean paused, long ticket) {
+        if (!isAtRisk(evidence.copy())) {
+            return Optional.empty();
+        }
+        if (!confirms(evidence, deletion)) {
+            return Optional.of(new Signal.Failed(ticket, missingMove(evidence), true));
+        }
+        if (!evidence.standbysBehind().isEmpty()) {
+            String why = "its home " + evidence.home().partition() + " has standbys that have not received the move: "
+                    + String.join(", ", evidence.standbysBehind());
+            return Optional.of(new Signal.Failed(ticket, why));
+        }
+        return paused && isOldCopy(evidence.copy(), deletion)
+                ? Optional.of(new Signal.Failed(ticket, "an operator has paused migrations"))
+                : Optional.empty();
+    }
+
+    /** No command deletes what a store owns. The target of an abort may do so, if the item was first written there after the migration had begun. */
+    private static boolean isAtRisk(Holding copy) {
+        return switch (copy.own().role()) {
+            case SHADOW, PREPARED, RELEASED -> copy.hasCopy();
+            case INHERIT, OWNER, FROZEN -> false;
+        };
+    }
+
+    /**
+     * A move leaves a record of the item's own at its target, so a store that owns the item only through its customer or the rule has not seen the move,
+     * however high their epochs are. An abort has no such record to ask for, and compares the versions if the epoch is another one than expected.
+     */
+    private static boolean confirms(Evidence evidence, Effect.Delete deletion) {
+        Holding home = evidence.atHome();
+        long expected = evidence.home().epoch();
+        long epoch = home.effective().epoch();
+        boolean isComplete = home.version() >= evidence.copy().version();
+        boolean followsMove = deletion.send().command().kind() == StoreCommand.Kind.DELETE_RELEASED;
+        boolean owns = switch (home.own().role()) {
+            case OWNER, FROZEN -> true;
+            case INHERIT -> !followsMove;
+            case PREPARED -> epoch > deletion.home().epoch();
+            case SHADOW, RELEASED -> false;
+        };
+        return owns && home.hasCopy() && (epoch == expected || (epoch > expected && isComplete));
+    }
+
+    /** The target of a move back holds the old copy of the move before, or a shadow in its place. */
+    private static boolean isOldCopy(Holding copy, Effect.Delete deletion) {
+        return copy.own().role() == Role.RELEASED
+                || copy.own().epoch() == deletion.home().epoch();
+    }
+
+    private static String missingMove(Evidence evidence) {
+        Holding home = evidence.atHome();
+        String found = home.hasCopy()
+                ? "version " + home.version() + " as " + home.effective().role() + " at epoch "
+                        + home.effective().epoch()
+                : "no copy";
+        return "it may be the last one, because its home " + evidence.home().partition()
+                + " should own the item at epoch " + evidence.home().epoch() + " and holds " + found
+                + "; that store has probably failed over or was restored";
+    }
+}
