@@ -9,6 +9,7 @@ import io.foreshard.partitions.tables.CustomerVerification.Report;
 import io.foreshard.partitions.tables.CustomerVerification.Standing;
 import io.foreshard.partitions.tables.CustomerVerification.TableRows;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Runs the proofs of a move for one customer, and prints count and checksum of its rows in every partition. Changes nothing.",
-            "The exit code is 1 if a move, or the deletion of an old copy, would be refused."
+            "The exit code is 1 unless exactly one partition is the home, or if a move or the deletion of an old copy would be refused."
         })
 final class VerifyCommand extends DeploymentCommand {
 
@@ -34,7 +35,15 @@ final class VerifyCommand extends DeploymentCommand {
         for (ItemId item : items(configuration)) {
             List<Report> reports = CustomerVerification.of(item, partitions);
             out().println(item.key());
-            reports.forEach(report -> print(report, reports.get(0)));
+            List<Report> homes = reports.stream()
+                    .filter(report -> report.standing() == Standing.HOME)
+                    .toList();
+            Optional<Report> home = homes.size() == 1 ? Optional.of(homes.get(0)) : Optional.empty();
+            reports.forEach(report -> print(report, home));
+            if (home.isEmpty()) {
+                out().println("FAILED  " + withoutOneHome(homes, reports));
+            }
+            clear &= home.isPresent();
             clear &= reports.stream().allMatch(report -> report.refusal().isEmpty());
             found |= reports.stream().anyMatch(report -> !report.tables().isEmpty());
         }
@@ -63,10 +72,22 @@ final class VerifyCommand extends DeploymentCommand {
         }
     }
 
-    private void print(Report report, Report first) {
+    private static String withoutOneHome(List<Report> homes, List<Report> reports) {
+        if (!homes.isEmpty()) {
+            return "the customer has " + homes.size() + " homes, which all accept its writes: "
+                    + homes.stream().map(Report::partition).toList() + "; one of them has failed over or was restored";
+        }
+        return reports.stream().anyMatch(report -> report.standing() == Standing.MOVING)
+                ? "no partition is the customer's home at this moment; run this again when foreshard migrations shows"
+                        + " that its move has ended"
+                : "no partition is the customer's home; a store has failed over or was restored, and has lost a move";
+    }
+
+    /** @param home empty unless there is exactly one */
+    private void print(Report report, Optional<Report> home) {
         out().println(report.refusal()
                 .map(why -> "BLOCKS  " + report.partition() + ": " + why)
-                .orElseGet(() -> "ok      " + report.partition() + ": " + verdict(report, first)));
+                .orElseGet(() -> "ok      " + report.partition() + ": " + verdict(report, home)));
         int width = report.tables().stream()
                 .mapToInt(rows -> rows.table().length())
                 .max()
@@ -77,19 +98,23 @@ final class VerifyCommand extends DeploymentCommand {
         }
     }
 
-    private static String verdict(Report report, Report first) {
+    private static String verdict(Report report, Optional<Report> home) {
         return switch (report.standing()) {
             case HOME -> "the home; no row that would stay references the customer's rows";
             case MOVING -> "a move of the customer is under way";
-            case ELSEWHERE -> oldCopy(report, first) + arrival(report, first);
+            case ELSEWHERE ->
+                oldCopy(report, home) + home.map(one -> arrival(report, one)).orElse("");
         };
     }
 
-    private static String oldCopy(Report report, Report home) {
+    private static String oldCopy(Report report, Optional<Report> home) {
         if (report.tables().isEmpty()) {
             return "has no rows of the customer";
         }
-        return report.tables().equals(home.tables())
+        if (home.isEmpty()) {
+            return "has an old copy, which may be the last one";
+        }
+        return report.tables().equals(home.get().tables())
                 ? "has an old copy that equals the home"
                 : "has an old copy that may be deleted, and the home differs from it by now";
     }
@@ -98,8 +123,6 @@ final class VerifyCommand extends DeploymentCommand {
         if (report.rehearsed()) {
             return "; the rows would arrive unchanged";
         }
-        return home.standing() == Standing.HOME && home.refusal().isEmpty()
-                ? "; its tables fit, and the rows are too many to try them"
-                : "";
+        return home.refusal().isEmpty() ? "; its tables fit, and the rows are too many to try them" : "";
     }
 }
