@@ -7,7 +7,6 @@ import io.foreshard.partitions.residency.RuleHandover;
 import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -34,9 +33,7 @@ final class FirstContact {
             throws InterruptedException {
         Queue<DefaultRule> held = new ConcurrentLinkedQueue<>();
         all(stores, patience, store -> store.heldRule().ifPresent(held::add));
-        return held.stream()
-                .filter(rule -> !rule.names(RuleHandover.NOWHERE))
-                .max(Comparator.comparingLong(DefaultRule::epoch));
+        return RuleHandover.newestOpen(held);
     }
 
     /** @param patience with those that do not answer */

@@ -13,7 +13,6 @@ import io.foreshard.operations.ServerChecks;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.etcd.EtcdCheck;
 import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import java.time.Duration;
@@ -79,14 +78,15 @@ abstract class Checkup extends DeploymentCommand {
 
     private void checkAll(Servers servers, ServerChecks checks) {
         ForeshardConfiguration configuration = deployment.configuration();
+        RuleSetup setup = new RuleSetup(servers, out());
         attempt("kafka", () -> topics(servers.admin(), checks));
         if (!configuration.accessLogs().equals(AccessLogConfiguration.NONE)) {
             attempt("access logs", () -> mapping(configuration));
         }
-        attempt("etcd", () -> etcd(servers.etcd(), checks));
+        attempt("etcd", () -> etcd(servers.etcd(), checks, setup));
         for (PartitionConfiguration partition : configuration.partitions().values()) {
             attempt("partition " + partition.id(), () -> {
-                prepare(servers.store(partition.id()));
+                prepare(servers.store(partition.id()), setup);
                 return checks.partition(partition);
             });
         }
@@ -110,23 +110,22 @@ abstract class Checkup extends DeploymentCommand {
         return customer == null ? "only Foreshard's own records are read" : "the customer is in " + customer;
     }
 
-    private String etcd(EtcdClient client, ServerChecks checks) {
+    private String etcd(EtcdClient client, ServerChecks checks, RuleSetup setup) {
         if (create) {
-            rule = new ShardMap(client)
-                    .initializeRule(deployment.configuration().partitions().keySet());
+            rule = setup.ofEtcd();
         }
         String found = checks.etcd();
         new EtcdCheck(client).warnings().forEach(warning -> out().println("WARNING etcd: " + warning));
         return found;
     }
 
-    private void prepare(PartitionStore store) {
+    private void prepare(PartitionStore store, RuleSetup setup) {
         if (!create) {
             store.warnings().forEach(warning -> out().println("WARNING partition " + store.id() + ": it " + warning));
         } else if (rule == null) {
             throw new CommandFailure("not initialized: etcd gave no rule");
         } else {
-            store.initialize(rule);
+            setup.initialize(store, rule);
         }
     }
 

@@ -54,6 +54,22 @@ public final class ShardMap {
     }
 
     /**
+     * Gives an etcd without a default rule the one that the stores hold, and makes all epochs to come higher than that rule's. The rule keeps its epoch,
+     * unless another process writes to etcd at the same moment, which raises it a little.
+     *
+     * @return the rule in force
+     */
+    public DefaultRule restoreRule(DefaultRule held) {
+        var unused = new EpochFloor(client).raise(held.epoch());
+        long base = held.epoch() - (client.revision() + 1);
+        client.change(
+                "restore the default rule",
+                List.of(Ops.unchanged(keys.rule(), 0)),
+                Ops.put(keys.rule(), MapCodec.encodeRule(held, base)));
+        return rule().orElseThrow(this::noRule);
+    }
+
+    /**
      * Replaces the default rule if it still has the epoch of this one. Only after entries were written for what would move.
      *
      * @return the new rule, with its epoch; empty if somebody else changed it

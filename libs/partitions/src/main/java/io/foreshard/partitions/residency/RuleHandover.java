@@ -15,6 +15,8 @@ import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.partitions.etcd.ShardMap;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,11 @@ public final class RuleHandover {
         this.stores = stores;
         this.leaving = leaving;
         this.continues = continues;
+    }
+
+    /** Returns the newest of the rules that stores hold, but not one that only closes its own store. */
+    public static Optional<DefaultRule> newestOpen(Collection<DefaultRule> held) {
+        return held.stream().filter(rule -> !rule.names(NOWHERE)).max(Comparator.comparingLong(DefaultRule::epoch));
     }
 
     /**
