@@ -1,5 +1,6 @@
 package io.foreshard.simulation;
 
+import java.util.function.Supplier;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.DeletionGuard;
@@ -101,10 +102,18 @@ final class EffectCalls extends Actor {
         });
     }
 
-    /** A late answer is dropped, as the executor drops it: it would be old evidence. */
+    /**
+     * A question changes nothing, so only the seeds that are about the last copy spend events on its way through the network. A late answer is dropped, as
+     * the executor drops it, because it would be old evidence.
+     */
     private void holding(PartitionId partition, Consumer<Holding> then) {
         StoreServer to = cluster.store(partition);
-        ask(to.node, "holding", () -> Holding.of(to.store.inspect(attempt.item, PartitionStore.NO_OPERATIONS)), then);
+        Supplier<Holding> answer = () -> Holding.of(to.store.inspect(attempt.item, PartitionStore.NO_OPERATIONS));
+        if (world.endsWithRollback) {
+            ask(to.node, "holding", answer, then);
+        } else {
+            then.accept(answer.get());
+        }
     }
 
     private void inspect(Effect.Inspect inspect) {

@@ -41,7 +41,7 @@ final class Seed {
         world.log(() -> "faults: " + world.profile());
         cluster.start();
         Rollback rollback = new Rollback(cluster);
-        runUntil(world, cluster, world.dice.between(0, TURMOIL_MICROS));
+        runUntil(world, cluster, world.backUpMicros(TURMOIL_MICROS));
         rollback.backUp();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();

@@ -31,10 +31,12 @@ final class World {
     final List<String> story = new ArrayList<>();
     final Tally tally = new Tally();
     final StoreRules rules;
+    private final long seed;
     private final boolean keepsStory;
     private Profile profile;
 
     World(long seed, Optional<Bug> bug, boolean keepsStory) {
+        this.seed = seed;
         this.hasPolicies = seed % 4 == 0;
         this.parks = seed % 3 != 1;
         this.hasEarlierRelease = seed % 3 == 2;
@@ -43,6 +45,11 @@ final class World {
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);
         this.profile = Profile.draw(dice);
+    }
+
+    /** Returns when the backup for the {@link Rollback} is taken. It draws from other dice, so that it changes nothing else of the seed. */
+    long backUpMicros(long maxMicros) {
+        return new Dice(~seed).between(0, maxMicros);
     }
 
     Profile profile() {
