@@ -2,6 +2,7 @@
 # No test runs this file: it follows Envoy's documentation. docs/forwarding.md explains the design.
 #
 # A retry of Envoy keeps its route, so a request passes two listeners: "clients" repeats it after a refusal, and "look-up" routes each attempt anew.
+# Your site's logins belong into "clients", before its router. The other two listeners check none.
 static_resources:
   listeners:
     - name: clients
@@ -38,7 +39,8 @@ static_resources:
                     typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}
 
     - name: look-up
-      address: {socket_address: {address: 127.0.0.1, port_value: 8012}}
+      # Whoever can open this socket has passed the site's login. The mode is 0600.
+      address: {pipe: {path: /run/foreshard/envoy.socket, mode: 384}}
       filter_chains:
         - filters:
             - name: envoy.filters.network.http_connection_manager
@@ -49,20 +51,14 @@ static_resources:
                   virtual_hosts:
                     - name: shop
                       domains: ["*"]
-                      # Each other region has a route here, and a cluster below.
+                      # Each other region has a route here, and a cluster below. The timeout of "clients" is the only one.
                       routes:
                         - match: {prefix: /, headers: [{name: foreshard-region, string_match: {exact: eu-west}}]}
-                          route: {cluster: eu-west}
-                        - match: {prefix: /customers/}
-                          route: {cluster: application}
+                          route: {cluster: eu-west, timeout: 0s}
                         - match: {prefix: /}
-                          route: {cluster: application}
-                          typed_per_filter_config:
-                            envoy.filters.http.ext_authz:
-                              "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthzPerRoute
-                              disabled: true
+                          route: {cluster: application, timeout: 0s}
                 http_filters:
-                  # This filter depends on your application. A claim of a verified token can take its place.
+                  # The look-up is no access check. With ext_authz, the sidecar's 400, 401 and 403 would reach the client.
                   - name: envoy.filters.http.lua
                     typed_config:
                       "@type": type.googleapis.com/envoy.extensions.filters.http.lua.v3.Lua
@@ -70,37 +66,37 @@ static_resources:
                         inline_string: |
                           function envoy_on_request(request)
                             local headers = request:headers()
+                            -- The customer and the sign-up depend on your application. A claim of a verified token can take the path's place.
                             local customer, rest = headers:get(":path"):match("^/customers/([^/?]+)([^?]*)")
-                            headers:replace("foreshard-customer", customer or "")
-                            headers:replace("foreshard-sign-up", tostring(headers:get(":method") == "PUT" and rest == ""))
-                            headers:replace("foreshard-attempt", headers:get("x-envoy-attempt-count") or "1")
+                            if customer == nil then
+                              return
+                            end
+                            local home = request:httpCall("sidecar", {
+                              [":method"] = "GET",
+                              [":path"] = "/v1/route/shop",
+                              [":authority"] = "sidecar",
+                              -- With sidecar.users: ["authorization"] = "Basic BASE64_OF_NAME:PASSWORD",
+                              ["foreshard-customer"] = customer,
+                              ["foreshard-method"] = headers:get(":method"),
+                              ["foreshard-attempt"] = headers:get("x-envoy-attempt-count") or "1",
+                              ["foreshard-sign-up"] = tostring(headers:get(":method") == "PUT" and rest == "")
+                            }, "", 4000)
+                            -- A changed header makes Envoy choose the route again. After any other answer, the request stays in this region.
+                            if home[":status"] == "200" then
+                              request:headers():replace("foreshard-region", home["foreshard-region"])
+                              request:headers():replace("foreshard-partition", home["foreshard-partition"])
+                            end
                           end
-                  - name: envoy.filters.http.ext_authz
-                    typed_config:
-                      "@type": type.googleapis.com/envoy.extensions.filters.http.ext_authz.v3.ExtAuthz
-                      transport_api_version: V3
-                      clear_route_cache: true
-                      # A request without an answer from the sidecar stays in this region.
-                      failure_mode_allow: true
-                      allowed_headers:
-                        patterns: [{exact: foreshard-customer}, {exact: foreshard-sign-up}, {exact: foreshard-attempt}]
-                      http_service:
-                        server_uri: {uri: "http://sidecar", cluster: sidecar, timeout: 4s}
-                        path_prefix: /v1/route/shop
-                        authorization_request:
-                          # Envoy would pass on the client's own. With sidecar.users, write "Basic BASE64_OF_NAME:PASSWORD".
-                          headers_to_add: [{key: authorization, value: none}]
-                        authorization_response:
-                          allowed_upstream_headers:
-                            patterns: [{exact: foreshard-region}, {exact: foreshard-partition}]
                   - name: envoy.filters.http.router
                     typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}
 
-    # The proxies of the other regions arrive here, and clients must not be able to. The access is logged already, so this listener asks no sidecar.
+    # The proxies of the other regions arrive here. Their sites have checked the login and their sidecars have logged the access.
     - name: proxies
       address: {socket_address: {address: 127.0.0.1, port_value: 8011}}
       filter_chains:
-        - filters:
+        # Replace this address by those of the other regions' proxies. Envoy closes all other connections.
+        - filter_chain_match: {direct_source_prefix_ranges: [{address_prefix: 127.0.0.1, prefix_len: 32}]}
+          filters:
             - name: envoy.filters.network.http_connection_manager
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager
@@ -109,7 +105,7 @@ static_resources:
                   virtual_hosts:
                     - name: shop
                       domains: ["*"]
-                      routes: [{match: {prefix: /}, route: {cluster: application}}]
+                      routes: [{match: {prefix: /}, route: {cluster: application, timeout: 0s}}]
                 http_filters:
                   - name: envoy.filters.http.router
                     typed_config: {"@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router}
@@ -120,7 +116,7 @@ static_resources:
       circuit_breakers: {thresholds: [{max_retries: 1024}]}
       load_assignment:
         cluster_name: look-up
-        endpoints: [{lb_endpoints: [{endpoint: {address: {socket_address: {address: 127.0.0.1, port_value: 8012}}}}]}]
+        endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /run/foreshard/envoy.socket}}}}]}]
     - name: sidecar
       connect_timeout: 1s
       load_assignment:
