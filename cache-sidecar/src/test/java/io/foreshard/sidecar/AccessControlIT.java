@@ -1,5 +1,9 @@
 package io.foreshard.sidecar;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.net.Socket;
+import java.net.InetAddress;
+import io.foreshard.runtime.FailedLogins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,6 +53,27 @@ class AccessControlIT {
             sidecar.plane.server().refreshSecrets();
             assertEquals("+OK\r\n", bob.call("AUTH", "bob", "second"));
             assertTrue(bob.call("AUTH", "bob", "first").startsWith("-WRONGPASS"));
+
+            Files.delete(folder.resolve("bob"));
+            sidecar.plane.server().refreshSecrets();
+            for (String password : List.of("first", "second", "")) {
+                assertTrue(bob.call("AUTH", "bob", password).startsWith("-WRONGPASS"), password);
+            }
+            Files.writeString(folder.resolve("bob"), "third");
+            sidecar.plane.server().refreshSecrets();
+            assertEquals("+OK\r\n", bob.call("AUTH", "bob", "third"));
+        }
+    }
+
+    @Test
+    void pipelined_guesses_wait_one_after_the_other_and_lock_nobody_out() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), sidecar.port())) {
+            long began = System.nanoTime();
+            String guesses = "AUTH alice a\r\nHELLO 2 AUTH alice b\r\n".repeat(2);
+            socket.getOutputStream().write((guesses + "AUTH alice wonder\r\nQUIT\r\n").getBytes(UTF_8));
+            String replies = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(replies.matches("(-WRONGPASS.*\r\n){4}(\\+OK\r\n){2}"), replies);
+            assertTrue(System.nanoTime() - began >= 4 * FailedLogins.PAUSE.toNanos());
         }
     }
 

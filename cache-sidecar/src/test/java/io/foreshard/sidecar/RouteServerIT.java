@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.runtime.FailedLogins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -298,6 +299,16 @@ class RouteServerIT implements HomeMap {
         assertEquals(200, proxy.call(ROUTE, CUSTOMER, login, signsUp).status());
         assertEquals(401, proxy.call(ROUTE, CUSTOMER).status(), "a login holds for one request");
         assertEquals(List.of("7:shop READ", "42:shop READ"), accesses);
+    }
+
+    @Test
+    void aWrongPasswordWaitsAndLocksNobodyOut() throws IOException {
+        Client proxy = startAndConnect(Map.of("sidecar.users.proxy.password", "right"));
+        assertEquals(200, proxy.call(ROUTE, CUSTOMER, basic("proxy:right")).status());
+        long began = System.nanoTime();
+        assertEquals(401, proxy.call(ROUTE, CUSTOMER, basic("proxy:wrong")).status());
+        assertTrue(System.nanoTime() - began >= FailedLogins.PAUSE.toNanos());
+        assertEquals(200, proxy.call(ROUTE, CUSTOMER, basic("proxy:right")).status());
     }
 
     private static String basic(String login) {

@@ -107,6 +107,24 @@ class TlsIT {
     }
 
     @Test
+    void a_missing_file_of_authorities_admits_nobody_and_half_a_renewal_keeps_no_old_one() throws Exception {
+        install(first);
+        try (ModelSidecar sidecar = start(files(Optional.of(client), true))) {
+            assertEquals("+PONG\r\n", ping(sidecar, first, Optional.of(client)));
+            Files.delete(folder.resolve("clients.pem"));
+            sidecar.plane.server().refreshSecrets();
+            assertThrows(IOException.class, () -> ping(sidecar, first, Optional.of(client)));
+            assertThrows(IOException.class, () -> ping(sidecar, first, Optional.empty()));
+
+            Files.writeString(folder.resolve("server.pem"), second.certificatePem());
+            Files.writeString(folder.resolve("clients.pem"), second.certificatePem());
+            sidecar.plane.server().refreshSecrets();
+            assertEquals("+PONG\r\n", ping(sidecar, first, Optional.of(second)));
+            assertThrows(IOException.class, () -> ping(sidecar, first, Optional.of(client)));
+        }
+    }
+
+    @Test
     void a_replaced_certificate_is_used_at_once_and_half_of_one_not_at_all() throws Exception {
         install(first);
         try (ModelSidecar sidecar = start(files(Optional.empty(), false))) {

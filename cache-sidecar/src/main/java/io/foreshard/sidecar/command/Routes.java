@@ -68,6 +68,11 @@ public final class Routes {
                 .orElse(Permission.UNKNOWN_USER);
     }
 
+    /** Notes a login from this host, and returns how long its answer has to wait. */
+    public Duration pauseAfterLogin(String host, boolean correct) {
+        return users.pauseAfterLogin(host, correct);
+    }
+
     /**
      * Returns the fields of {@link HomeCommands#locate}.
      *

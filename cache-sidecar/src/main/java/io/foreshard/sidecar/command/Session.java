@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import java.time.Duration;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class Session {
     private @Nullable Watch watch;
     private int protocol = 2;
     private int database;
+    private Duration loginPause = Duration.ZERO;
 
     /** @param id unique in the process */
     public Session(long id, String remoteAddress, Users users) {
@@ -157,7 +159,16 @@ public final class Session {
         }
         Optional<User> known = users.authenticate(userName, password);
         known.ifPresent(this::become);
+        String host = remoteAddress.replaceFirst(":\\d+$", "");
+        loginPause = loginPause.plus(users.pauseAfterLogin(host, known.isPresent()));
         return known.isPresent() ? Reply.OK : WRONG_PASSWORD;
+    }
+
+    /** Returns how long the connection has to wait because of its logins since the last call. */
+    public Duration takeLoginPause() {
+        Duration pause = loginPause;
+        loginPause = Duration.ZERO;
+        return pause;
     }
 
     Reply authenticateDefault(byte[] password) {

@@ -1,5 +1,10 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.runtime.FailedLogins;
+import io.foreshard.runtime.LimitedLog;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.Secret;
@@ -18,7 +23,10 @@ import java.util.Optional;
 public final class Users {
 
     private static final byte[] NOBODY = new byte[32];
+    private static final Logger LOG = LoggerFactory.getLogger(Users.class);
 
+    private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private final FailedLogins failedLogins = new FailedLogins();
     private final User open;
     private final Map<String, User> users = new HashMap<>();
     private final Map<String, Secret> passwords = new HashMap<>();
@@ -41,12 +49,22 @@ public final class Users {
         return result;
     }
 
-    /** Uses passwords whose files have changed. */
+    /** Reads the passwords' files again. A user whose file is missing, unreadable or empty cannot log in. */
     public void refresh() {
         Map<String, byte[]> current = new HashMap<>();
-        passwords.forEach(
-                (name, password) -> current.put(name, digest(password.value().getBytes(UTF_8))));
+        passwords.forEach((name, password) -> password.current()
+                .ifPresentOrElse(
+                        text -> current.put(name, digest(text.getBytes(UTF_8))),
+                        () -> warnings.warn(
+                                "{} cannot log in: sidecar.users.{}.passwordFile is missing, unreadable or empty",
+                                name,
+                                name)));
         digests = current;
+    }
+
+    /** Notes a login from this host, and returns how long its answer has to wait. Both ports of a sidecar count together. */
+    Duration pauseAfterLogin(String host, boolean correct) {
+        return failedLogins.pauseAfter(host, correct);
     }
 
     /** The user of a connection before it logs in; empty if it must. */

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.server;
 
+import java.util.concurrent.TimeUnit;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.Commands;
 import io.foreshard.sidecar.command.Plan;
@@ -52,6 +53,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private final WriteSequence writes;
     private @Nullable ByteBuf in;
     private @Nullable Slot waiting; // for its turn; nothing after it is started before
+    private boolean paused; // after a login; the waiting slot is its answer
     private boolean starting;
     private boolean ending;
     private boolean finishing;
@@ -130,10 +132,28 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             parser.limit(shared.limits());
         }
         String command = services.commands().nameOf(request);
-        if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
+        Duration pause = session.takeLoginPause();
+        if (!pause.isZero()) {
+            startAfter(pause, new Slot(command, request, plan, session, nowNanos + pause.toNanos()));
+        } else if (!answerFromCache(command, plan, hits, nowMillis, nowNanos)) {
             start(new Slot(command, request, plan, session, nowNanos));
         }
         return true;
+    }
+
+    /** Nothing else of this connection is read in the meantime, so pipelined guesses wait one after the other. */
+    private void startAfter(Duration pause, Slot slot) {
+        waiting = slot;
+        paused = true;
+        var unused = channel.eventLoop().schedule(this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void resume() {
+        paused = false;
+        if (channel.isActive()) {
+            drain();
+            outbox.flush();
+        }
     }
 
     /** The first step of the read path. Most reads end with it, so they are answered here unless something is ahead of them. */
@@ -225,7 +245,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private void drain() {
         outbox.writeDue(pipeline);
         Slot next = waiting;
-        if (next != null && channel.isWritable()) {
+        if (next != null && !paused && channel.isWritable()) {
             waiting = null;
             start(next);
         }

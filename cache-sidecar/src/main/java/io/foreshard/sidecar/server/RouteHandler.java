@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.server;
 
+import java.net.InetSocketAddress;
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.runtime.LimitedLog;
@@ -78,8 +80,8 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         long began = System.nanoTime();
         boolean keepAlive = request.decoderResult().isSuccess() && HttpUtil.isKeepAlive(request);
         HttpVersion version = request.protocolVersion();
-        lastAnswer = answer(request)
-                .thenAcceptBothAsync(
+        CompletableFuture<FullHttpResponse> answer = answer(context, request);
+        lastAnswer = answer.thenAcceptBothAsync(
                         lastAnswer,
                         (response, earlier) -> {
                             log.command(
@@ -102,13 +104,18 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /** The future never fails. */
-    private CompletableFuture<FullHttpResponse> answer(HttpRequest request) {
+    private CompletableFuture<FullHttpResponse> answer(ChannelHandlerContext context, HttpRequest request) {
         if (request.decoderResult().isFailure()) {
             return refusal(HttpResponseStatus.BAD_REQUEST, "the request is no HTTP, or its head is too long");
         }
         try {
             Routes.Question question = RouteRequests.question(request);
-            return switch (routes.check(RouteRequests.login(request), question)) {
+            Optional<Routes.Login> login = RouteRequests.login(request);
+            Routes.Permission permission = routes.check(login, question);
+            if (login.isPresent()) {
+                pauseAfterLogin(context, permission != Routes.Permission.UNKNOWN_USER);
+            }
+            return switch (permission) {
                 case UNKNOWN_USER ->
                     refusal(HttpResponseStatus.UNAUTHORIZED, "expected a name and a password of sidecar.users");
                 case NO_RIGHT ->
@@ -120,6 +127,22 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             };
         } catch (IllegalArgumentException e) {
             return refusal(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Puts the pause before the next answer, so pipelined guesses wait one after the other. A proxy logs in with every request, so a correct login on a
+     * connection that is admitted already never waits.
+     */
+    private void pauseAfterLogin(ChannelHandlerContext context, boolean correct) {
+        if (correct && admitted) {
+            return;
+        }
+        String host = context.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
+        Duration pause = routes.pauseAfterLogin(host, correct);
+        if (!pause.isZero()) {
+            lastAnswer = lastAnswer.thenRunAsync(
+                    () -> {}, task -> context.executor().schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

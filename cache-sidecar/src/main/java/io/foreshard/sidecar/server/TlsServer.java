@@ -8,8 +8,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -20,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The server's side of TLS. Its files may be replaced at any time: new connections get the new certificate, existing ones keep theirs, and
- * files that do not belong together, such as half of a renewal, change nothing. Thread-safe.
+ * a certificate and a key that do not belong together, such as half of a renewal, change nothing. The clients' authorities admit others, so a missing or
+ * invalid file of them admits nobody. Thread-safe.
  */
 final class TlsServer {
 
@@ -28,15 +27,17 @@ final class TlsServer {
     private static final int HANDSHAKE_SECONDS = 10;
 
     private final ServerTlsConfiguration files;
-    private int fingerprint;
+    private TlsIdentity identity;
+    private List<X509Certificate> authorities;
     private volatile SslContext context;
 
     /** @throws IllegalStateException saying what is wrong with the files */
     TlsServer(ServerTlsConfiguration files) {
         this.files = files;
         try {
-            fingerprint = fingerprint();
-            context = read();
+            identity = TlsIdentity.read(files.certificateFile(), files.keyFile());
+            authorities = readAuthorities(files);
+            context = newContext(files, identity, authorities);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IllegalStateException(
                     "TLS of the sidecar's port cannot be used: " + describe(e)
@@ -45,12 +46,19 @@ final class TlsServer {
         }
     }
 
-    private SslContext read() throws IOException, GeneralSecurityException {
-        TlsIdentity identity = TlsIdentity.read(files.certificateFile(), files.keyFile());
+    private static List<X509Certificate> readAuthorities(ServerTlsConfiguration files)
+            throws IOException, GeneralSecurityException {
+        return files.clientCaFile().isPresent()
+                ? TlsIdentity.certificates(files.clientCaFile().get())
+                : List.of();
+    }
+
+    /** With an empty list of authorities, no client's certificate is accepted. */
+    private static SslContext newContext(
+            ServerTlsConfiguration files, TlsIdentity identity, List<X509Certificate> authorities) throws IOException {
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chainArray());
         if (files.clientCaFile().isPresent()) {
-            builder.trustManager(
-                            TlsIdentity.certificates(files.clientCaFile().get()).toArray(new X509Certificate[0]))
+            builder.trustManager(authorities.toArray(new X509Certificate[0]))
                     .clientAuth(
                             files.clients() == ServerTlsConfiguration.Clients.REQUIRED
                                     ? ClientAuth.REQUIRE
@@ -65,28 +73,39 @@ final class TlsServer {
         return handler;
     }
 
-    /** Uses the files if they have changed and are valid. */
+    /** Reads the files again. The authorities are read apart from the server's own certificate, so that half of a renewal keeps no replaced authority. */
     synchronized void refresh() {
+        TlsIdentity newIdentity = currentIdentity();
+        List<X509Certificate> newAuthorities = currentAuthorities();
+        if (Arrays.equals(newIdentity.chainArray(), identity.chainArray()) && newAuthorities.equals(authorities)) {
+            return;
+        }
         try {
-            int now = fingerprint();
-            if (now != fingerprint) {
-                context = read();
-                fingerprint = now;
-                LOG.info("new connections get the new certificate in {}", files.certificateFile());
-            }
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            context = newContext(files, newIdentity, newAuthorities);
+            identity = newIdentity;
+            authorities = newAuthorities;
+            LOG.info("new connections use the changed TLS files, with the certificate in {}", files.certificateFile());
+        } catch (IOException | IllegalArgumentException e) {
             LOG.warn("the changed TLS files are not used: {}", describe(e));
         }
     }
 
-    /** Changes with the content of the files. */
-    private int fingerprint() throws IOException {
-        int hash = 0;
-        for (String file : List.of(
-                files.certificateFile(), files.keyFile(), files.clientCaFile().orElse(files.keyFile()))) {
-            hash = 31 * hash + Arrays.hashCode(Files.readAllBytes(Path.of(file)));
+    private TlsIdentity currentIdentity() {
+        try {
+            return TlsIdentity.read(files.certificateFile(), files.keyFile());
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            LOG.warn("the changed certificate and key are not used: {}", describe(e));
+            return identity;
         }
-        return hash;
+    }
+
+    private List<X509Certificate> currentAuthorities() {
+        try {
+            return readAuthorities(files);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            LOG.warn("no client's certificate is accepted, because clientCaFile cannot be used: {}", describe(e));
+            return List.of();
+        }
     }
 
     private static String describe(Exception failure) {

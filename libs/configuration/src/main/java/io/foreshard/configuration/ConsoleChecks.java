@@ -43,7 +43,7 @@ final class ConsoleChecks {
             return Optional.of(new Violation(path, "", "a token", "Set it or " + path + "File."));
         }
         String hidden = token.get().toString();
-        if (!token.get().value().matches("\\p{Graph}{" + ConsoleConfiguration.MIN_TOKEN_LENGTH + ",}")) {
+        if (!ConsoleConfiguration.isToken(token.get().value())) {
             String expected = "at least " + ConsoleConfiguration.MIN_TOKEN_LENGTH + " visible ASCII characters";
             return Optional.of(new Violation(path, hidden, expected, "Make one with: openssl rand -hex 24"));
         }

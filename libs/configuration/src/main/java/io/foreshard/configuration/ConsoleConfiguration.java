@@ -30,11 +30,15 @@ public record ConsoleConfiguration(
                         + " they need console.users")
         List<String> hostNames,
 
+        @Setting(value = "viewer", text = "Role of a visitor who comes through a proxy, if there are no console.users")
+        Role roleBehindProxy,
+
         Map<String, User> users)
         implements Serializable {
 
     public static final int MIN_TOKEN_LENGTH = 16;
 
+    private static final Pattern TOKEN = Pattern.compile("\\p{Graph}{" + MIN_TOKEN_LENGTH + ",}");
     private static final Pattern LOOPBACK = Pattern.compile("localhost|::1|127(\\.\\d{1,3}){3}");
 
     public ConsoleConfiguration {
@@ -45,6 +49,11 @@ public record ConsoleConfiguration(
     /** Whether only programs on the same host can connect to this address. */
     public static boolean isLoopback(String address) {
         return LOOPBACK.matcher(address).matches();
+    }
+
+    /** Whether this text is long enough for a token, and can travel in a header. */
+    public static boolean isToken(String text) {
+        return TOKEN.matcher(text).matches();
     }
 
     /** What a user may do. */

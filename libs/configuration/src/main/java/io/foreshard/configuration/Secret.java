@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A password or key that no log line shows: {@link #toString()} hides it. One that is kept in a file can be changed while processes run: each login
- * asks for its {@link #value()}. Immutable; equal if they were the same at first.
+ * asks for its {@link #value()}. Thread-safe; equal if they were the same at first.
  */
 public final class Secret implements Serializable {
 
@@ -15,6 +18,7 @@ public final class Secret implements Serializable {
 
     private final String first;
     private final String file;
+    private transient volatile @Nullable String lastRead;
 
     public Secret(String value) {
         this(value, "");
@@ -30,16 +34,28 @@ public final class Secret implements Serializable {
         return new Secret(Files.readString(file).strip(), file.toString());
     }
 
-    /** The secret itself; what its file holds now, unless that is empty or missing, as it can be while it is replaced. */
+    /**
+     * Returns the secret with which to log in elsewhere. A file can be empty or missing while it is replaced, so this keeps the last value that it has read.
+     * Use {@link #current()} to decide whom to admit.
+     */
     public String value() {
+        return current().orElseGet(() -> Objects.requireNonNullElse(lastRead, first));
+    }
+
+    /** Returns the secret with which others are admitted now. There is none while its file is missing, unreadable or empty. */
+    public Optional<String> current() {
         if (file.isEmpty()) {
-            return first;
+            return Optional.of(first);
         }
         try {
             String now = Files.readString(Path.of(file)).strip();
-            return now.isEmpty() ? first : now;
+            if (now.isEmpty()) {
+                return Optional.empty();
+            }
+            lastRead = now;
+            return Optional.of(now);
         } catch (IOException e) {
-            return first;
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,17 @@
 package io.foreshard.console;
 
+import io.foreshard.runtime.FailedLogins;
+import io.foreshard.runtime.LimitedLog;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.ConsoleConfiguration;
@@ -29,7 +41,11 @@ final class Access {
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[a-z0-9._-]+)(:\\d{1,5})?");
     private static final Pattern NOT_IN_DNS = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[.*]");
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
+    private static final Pattern PROXY_HEADER = Pattern.compile("(?i)Forwarded|Via|X-Forwarded-.*|X-Real-IP");
+    private static final Logger LOG = LoggerFactory.getLogger(Access.class);
 
+    private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private final FailedLogins failedLogins = new FailedLogins();
     private final ConsoleConfiguration configuration;
     private final String executor;
     private final Map<String, List<String>> regions = new LinkedHashMap<>();
@@ -69,23 +85,65 @@ final class Access {
         }
     }
 
-    /** Returns the user of the request's token. Without configured tokens, every caller is an operator. */
-    Session authenticate(MultiMap headers) {
-        String version = Build.CURRENT.version();
+    /**
+     * Returns the user of the request's token, or fails with the status 401. Does not block: an answer that has to wait for {@link FailedLogins} completes
+     * later, on the event loop of the request.
+     */
+    CompletableFuture<Session> authenticate(HttpServerRequest request) {
         if (configuration.users().isEmpty()) {
-            return new Session(null, Role.OPERATOR, executor, version, regions);
+            Role role = isProxied(request) ? configuration.roleBehindProxy() : Role.OPERATOR;
+            return CompletableFuture.completedFuture(session(null, role));
         }
-        Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(headers.get("Authorization"), ""));
+        Matcher bearer = BEARER.matcher(Objects.requireNonNullElse(request.getHeader("Authorization"), ""));
         if (!bearer.matches()) {
             throw new HttpFailure(401, "a token is needed, in the header 'Authorization: Bearer TOKEN'");
         }
-        byte[] token = bearer.group(1).getBytes(UTF_8);
+        Optional<User> owner = ownerOf(bearer.group(1));
+        return after(failedLogins.pauseAfter(request.remoteAddress().hostAddress(), owner.isPresent()))
+                .thenApply(over -> owner.map(user -> session(user.name(), user.role()))
+                        .orElseThrow(() -> new HttpFailure(401, "this token is not one of console.users")));
+    }
+
+    /** Applies the rules of the start to what the files hold now: a token is well-formed, and belongs to one user. */
+    private Optional<User> ownerOf(String token) {
+        List<User> owners = new ArrayList<>();
         for (User user : configuration.users().values()) {
-            if (MessageDigest.isEqual(token, user.token().value().getBytes(UTF_8))) {
-                return new Session(user.name(), user.role(), executor, version, regions);
+            Optional<String> current = user.token().current().filter(ConsoleConfiguration::isToken);
+            if (current.isEmpty()) {
+                warnings.warn(
+                        "{} cannot log in: console.users.{}.tokenFile is missing, is unreadable or holds no valid token",
+                        user.name(),
+                        user.name());
+            } else if (MessageDigest.isEqual(token.getBytes(UTF_8), current.get().getBytes(UTF_8))) {
+                owners.add(user);
             }
         }
-        throw new HttpFailure(401, "this token is not one of console.users");
+        if (owners.size() > 1) {
+            warnings.warn(
+                    "{} cannot log in, because they have the same token",
+                    owners.stream().map(User::name).toList());
+        }
+        return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
+    }
+
+    /** A plain {@code proxy_pass} of nginx adds no header, but speaks HTTP/1.0, which browsers do not. */
+    private static boolean isProxied(HttpServerRequest request) {
+        return request.version() == HttpVersion.HTTP_1_0
+                || request.headers().names().stream()
+                        .anyMatch(name -> PROXY_HEADER.matcher(name).matches());
+    }
+
+    private static CompletableFuture<Boolean> after(Duration pause) {
+        if (pause.isZero()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        Vertx.currentContext().owner().setTimer(pause.toMillis(), timer -> over.complete(true));
+        return over;
+    }
+
+    private Session session(@Nullable String user, Role role) {
+        return new Session(user, role, executor, Build.CURRENT.version(), regions);
     }
 
     private boolean isConfigured(String hostName) {

@@ -1,5 +1,6 @@
 package io.foreshard.console;
 
+import java.util.concurrent.CompletionException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -68,7 +69,10 @@ final class Api implements AutoCloseable {
     /** Does not block. A request that is refused immediately causes an exception, which {@link #failure} turns into its answer. */
     CompletableFuture<Reply> answer(HttpServerRequest request, Buffer body) {
         access.checkOrigin(request.headers());
-        Session session = access.authenticate(request.headers());
+        return access.authenticate(request).thenCompose(session -> answer(request, body, session));
+    }
+
+    private CompletableFuture<Reply> answer(HttpServerRequest request, Buffer body, Session session) {
         Route route = route(request);
         return switch (route.kind()) {
             case IMMEDIATE -> CompletableFuture.completedFuture(run(route, route.call(session, query(request))));
@@ -93,9 +97,14 @@ final class Api implements AutoCloseable {
     }
 
     private static void requireOperator(Session session, Route route) {
-        if (session.role() != Role.OPERATOR) {
-            throw new HttpFailure(403, session.user() + " is a viewer, and only an operator may " + route.name());
+        if (session.role() == Role.OPERATOR) {
+            return;
         }
+        throw new HttpFailure(
+                403,
+                session.user() == null
+                        ? "without tokens, a visitor behind a proxy only reads; add console.users, or see console.roleBehindProxy"
+                        : session.user() + " is a viewer, and only an operator may " + route.name());
     }
 
     private CompletableFuture<Reply> ask(Route route, Call call) {
@@ -124,6 +133,9 @@ final class Api implements AutoCloseable {
 
     /** Maps a failure to its status. An unexpected one is logged, and its message stays out of the answer. */
     static Reply failure(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return failure(failure.getCause());
+        }
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof HttpFailure http) {
             return failure(http.status(), message);

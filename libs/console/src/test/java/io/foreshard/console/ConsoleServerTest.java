@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.core.Region;
+import io.foreshard.runtime.FailedLogins;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -127,6 +128,65 @@ class ConsoleServerTest {
                     200,
                     get(server, "/api/v1/session", "Authorization: Bearer the-next-token-of-ben")
                             .status());
+        }
+    }
+
+    @Test
+    void aMissingOrInvalidFileAdmitsNobody(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("token"), "token-of-a-viewer");
+        ConfigurationDocument document = document()
+                .set("console.users.ben.tokenFile", file.toString())
+                .set("console.users.ana.token", "token-of-an-operator");
+        try (ConsoleServer server = start(document, "e")) {
+            for (String content : List.of("", "short", "token-of-an-operator")) {
+                Files.writeString(file, content);
+                assertEquals(401, get(server, "/api/v1/session", VIEWER).status(), content);
+                assertEquals(
+                        401,
+                        get(server, "/api/v1/session", "Authorization: Bearer " + content)
+                                .status(),
+                        content);
+            }
+            Files.writeString(file, "the-next-token-of-ben");
+            String next = "Authorization: Bearer the-next-token-of-ben";
+            assertEquals(200, get(server, "/api/v1/session", next).status());
+            Files.delete(file);
+            assertEquals(401, get(server, "/api/v1/session", VIEWER).status());
+            assertEquals(401, get(server, "/api/v1/session", next).status());
+            assertEquals(200, get(server, "/api/v1/session", OPERATOR).status());
+        }
+    }
+
+    @Test
+    void wrongTokensWaitAndLockNobodyOut() throws IOException {
+        try (ConsoleServer server = start(document().set("console.users.ben.token", "token-of-a-viewer"), "e")) {
+            assertEquals(200, get(server, "/api/v1/session", VIEWER).status());
+            for (int i = 0; i < 12; i++) {
+                long began = System.nanoTime();
+                assertEquals(401, get(server, "/api/v1/session", VIEWER + i).status());
+                assertTrue(System.nanoTime() - began >= FailedLogins.PAUSE.toNanos());
+            }
+            assertEquals(200, get(server, "/api/v1/session", VIEWER).status());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X-Forwarded-For: 192.0.2.1", "x-real-ip: 192.0.2.1", "Forwarded: for=a", "Via: 1.1 a"})
+    void withoutTokensAVisitorBehindAProxyOnlyReads(String header) throws IOException {
+        assertEquals(
+                "VIEWER",
+                get(open, "/api/v1/session", header).json().path("role").asText());
+        Answer refused = send(open, "POST /api/v1/pause", PAUSE, JSON, header);
+        assertEquals(403, refused.status());
+        assertTrue(refused.body().contains("console.roleBehindProxy"), refused.body());
+    }
+
+    @Test
+    void aPlainProxyIsRecognizedByItsProtocolAndCanBeTrusted() throws IOException {
+        String line = "GET /api/v1/session HTTP/1.0";
+        assertEquals("VIEWER", send(open, line, "").json().path("role").asText());
+        try (ConsoleServer server = start(document().set("console.roleBehindProxy", "operator"), "e")) {
+            assertEquals("OPERATOR", send(server, line, "").json().path("role").asText());
         }
     }
 
@@ -265,7 +325,8 @@ class ConsoleServerTest {
     /** Writes the request itself, because Java's HTTP client does not let its caller set the host. */
     private static Answer send(ConsoleServer server, String line, String body, String... headers) throws IOException {
         int port = server.port().join();
-        StringBuilder request = new StringBuilder(line + " HTTP/1.1\r\nConnection: close\r\n");
+        StringBuilder request =
+                new StringBuilder(line + (line.endsWith(" HTTP/1.0") ? "" : " HTTP/1.1") + "\r\nConnection: close\r\n");
         if (Stream.of(headers).noneMatch(header -> header.startsWith("Host:"))) {
             request.append("Host: 127.0.0.1:").append(port).append("\r\n");
         }
