@@ -23,23 +23,43 @@ final class RunningJobs {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final String address;
+    private final Duration patience;
 
     RunningJobs(int port) {
+        this(port, TIMEOUT);
+    }
+
+    /** @param patience how long a metric may be missing */
+    RunningJobs(int port, Duration patience) {
         this.address = "http://127.0.0.1:" + port;
+        this.patience = patience;
     }
 
     /**
      * Returns a counter of the analyzer's main operator. Flink fetches metrics in the background once the job is asked for, so this waits a moment. A
      * fetch takes thousands of metrics and much CPU time.
+     *
+     * @throws IllegalStateException if Flink does not report the counter, which is not the same as a count of 0
      */
     long countOfAnalyzer(String counter) throws IOException, InterruptedException {
+        String query = pathOfAnalysis() + "/subtasks/metrics?agg=sum&get=item_analysis." + counter;
+        long deadline = System.nanoTime() + patience.toNanos();
+        do {
+            Thread.sleep(FETCH_MILLIS);
+            JsonNode sum = get(query).path(0).path("sum");
+            if (sum.isNumber()) {
+                return sum.asLong();
+            }
+        } while (System.nanoTime() - deadline < 0);
+        throw new IllegalStateException(
+                "could not read the analyzer's counter '" + counter + "': Flink reports nothing at " + query);
+    }
+
+    private String pathOfAnalysis() throws IOException, InterruptedException {
         String job = pathOf("analyzer");
         for (JsonNode vertex : get(job).path("vertices")) {
             if (vertex.path("name").asText().startsWith("item analysis")) {
-                String metrics = job + "/vertices/" + vertex.path("id").asText() + "/subtasks/metrics";
-                String query = metrics + "?agg=sum&get=item_analysis." + counter;
-                Thread.sleep(FETCH_MILLIS);
-                return get(query).path(0).path("sum").asLong();
+                return job + "/vertices/" + vertex.path("id").asText();
             }
         }
         throw new IllegalStateException("the analyzer has no operator 'item analysis'");
