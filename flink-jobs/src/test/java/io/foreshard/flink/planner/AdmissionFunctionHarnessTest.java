@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
@@ -190,16 +191,44 @@ class AdmissionFunctionHarnessTest {
         assertEquals(AdmissionDesk.MAX_WAITING, desk.waiting().size());
     }
 
-    /** As when a whole region's items are to move: looking for the last one with each request took milliseconds. */
+    /**
+     * The queue is full when a whole region's items are to move. Whatever ranks requests has to read their benefits, so the test counts those readings: a
+     * search in a balanced tree takes a few dozen, and a walk through the queue 50,000.
+     */
     @Test
-    void a_request_costs_the_same_when_the_queue_is_full() throws Exception {
+    void a_request_costs_no_walk_through_the_queue_when_that_is_full() throws Exception {
         AdmissionDesk desk = new AdmissionDesk(PlannerSettings.of(TestConfiguration.with(TWO_CREDITS)));
-        for (int i = 0; i < 3 * AdmissionDesk.MAX_WAITING; i++) {
-            desk.offer(request("r" + i, i), MIDNIGHT);
+        AtomicLong readings = new AtomicLong();
+        int requests = 3 * AdmissionDesk.MAX_WAITING;
+        // A red-black tree is at most twice as deep as a perfect one, and a comparison reads two benefits.
+        int maxReadings = 2 * 2 * (Integer.SIZE - Integer.numberOfLeadingZeros(requests));
+        for (int i = 0; i < requests; i++) {
+            readings.set(0);
+            desk.offer(new CountedRequest(request("r" + i, i), readings), MIDNIGHT);
+            assertTrue(readings.get() <= maxReadings, () -> "one request took " + readings + " readings");
         }
+        assertTrue(readings.get() > 0, "the readings are not counted");
         assertEquals(
                 2 * AdmissionDesk.MAX_WAITING - 2,
                 desk.admit(MIDNIGHT).refused().size());
+    }
+
+    /** A copy of a request that counts how often its benefit is read. */
+    @SuppressWarnings("serial") // It is never serialized.
+    private static final class CountedRequest extends MigrationRequest {
+
+        private final AtomicLong readings;
+
+        CountedRequest(MigrationRequest original, AtomicLong readings) {
+            this.readings = readings;
+            original.getSchema().getFields().forEach(field -> put(field.pos(), original.get(field.pos())));
+        }
+
+        @Override
+        public double getBenefitMillis() {
+            readings.incrementAndGet();
+            return super.getBenefitMillis();
+        }
     }
 
     /** Two moves share a partition only if both have a credit there. */
