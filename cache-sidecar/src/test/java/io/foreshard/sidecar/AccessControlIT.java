@@ -1,15 +1,15 @@
 package io.foreshard.sidecar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.net.Socket;
-import java.net.InetAddress;
-import io.foreshard.runtime.FailedLogins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.runtime.FailedLogins;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

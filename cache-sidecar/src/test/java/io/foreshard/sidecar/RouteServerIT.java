@@ -1,6 +1,5 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.runtime.FailedLogins;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +11,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.runtime.FailedLogins;
 import io.foreshard.servers.SelfSigned;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.command;
 
-import java.time.Duration;
 import io.foreshard.sidecar.resp.Reply;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

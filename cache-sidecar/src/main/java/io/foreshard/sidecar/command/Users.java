@@ -1,21 +1,21 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.runtime.FailedLogins;
-import io.foreshard.runtime.LimitedLog;
-import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.SidecarSettings.Mode;
+import io.foreshard.runtime.FailedLogins;
+import io.foreshard.runtime.LimitedLog;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The users of a sidecar. With none, every connection is the unrestricted default user and needs no AUTH. Thread-safe.

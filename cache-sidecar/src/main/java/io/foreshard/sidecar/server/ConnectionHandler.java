@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.server;
 
-import java.util.concurrent.TimeUnit;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.Commands;
 import io.foreshard.sidecar.command.Plan;
@@ -22,6 +21,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

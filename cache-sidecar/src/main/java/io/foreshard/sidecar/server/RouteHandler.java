@@ -1,7 +1,5 @@
 package io.foreshard.sidecar.server;
 
-import java.net.InetSocketAddress;
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.runtime.LimitedLog;
@@ -19,9 +17,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -82,16 +82,16 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpVersion version = request.protocolVersion();
         CompletableFuture<FullHttpResponse> answer = answer(context, request);
         lastAnswer = answer.thenAcceptBothAsync(
-                        lastAnswer,
-                        (response, earlier) -> {
-                            log.command(
-                                    COMMAND,
-                                    System.nanoTime() - began,
-                                    !response.status().equals(HttpResponseStatus.OK));
-                            HttpUtil.setKeepAlive(response.headers(), version, keepAlive && !finishing);
-                            write(context, response, keepAlive);
-                        },
-                        context.executor());
+                lastAnswer,
+                (response, earlier) -> {
+                    log.command(
+                            COMMAND,
+                            System.nanoTime() - began,
+                            !response.status().equals(HttpResponseStatus.OK));
+                    HttpUtil.setKeepAlive(response.headers(), version, keepAlive && !finishing);
+                    write(context, response, keepAlive);
+                },
+                context.executor());
     }
 
     private void write(ChannelHandlerContext context, FullHttpResponse response, boolean keepAlive) {
@@ -138,7 +138,8 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (correct && admitted) {
             return;
         }
-        String host = context.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
+        String host =
+                context.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
         Duration pause = routes.pauseAfterLogin(host, correct);
         if (!pause.isZero()) {
             lastAnswer = lastAnswer.thenRunAsync(

@@ -1,17 +1,5 @@
 package io.foreshard.console;
 
-import io.foreshard.runtime.FailedLogins;
-import io.foreshard.runtime.LimitedLog;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.ConsoleConfiguration;
@@ -20,15 +8,27 @@ import io.foreshard.configuration.ConsoleConfiguration.User;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Build;
+import io.foreshard.runtime.FailedLogins;
+import io.foreshard.runtime.LimitedLog;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides from its headers whether a request is answered, and on whose behalf. Thread-safe.
@@ -114,7 +114,8 @@ final class Access {
                         "{} cannot log in: console.users.{}.tokenFile is missing, is unreadable or holds no valid token",
                         user.name(),
                         user.name());
-            } else if (MessageDigest.isEqual(token.getBytes(UTF_8), current.get().getBytes(UTF_8))) {
+            } else if (MessageDigest.isEqual(
+                    token.getBytes(UTF_8), current.get().getBytes(UTF_8))) {
                 owners.add(user);
             }
         }

@@ -27,7 +27,8 @@ class RunningJobsTest {
     void aMissingCounterIsNotACountOfZero() throws Exception {
         HttpServer flink = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         flink.createContext("/", exchange -> {
-            byte[] body = ANSWERS.getOrDefault(exchange.getRequestURI().toString(), "[]").getBytes(UTF_8);
+            byte[] body = ANSWERS.getOrDefault(exchange.getRequestURI().toString(), "[]")
+                    .getBytes(UTF_8);
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();

@@ -137,7 +137,7 @@ class ExistingSiteIT {
     }
 
     private void start(String inHttp, String inServer) throws Exception {
-        HttpServer others = HttpServer.create(new InetSocketAddress(PROXY_ADDRESS, 0), 0);
+        HttpServer others = HttpServer.create(new InetSocketAddress(loopback(PROXY_ADDRESS), 0), 0);
         others.createContext("/", this::answer);
         others.start();
         opened.push(() -> others.stop(0));
@@ -160,7 +160,8 @@ class ExistingSiteIT {
                 """ + inHttp + "\n" + example + "}");
         String program = Programs.require("nginx", "nginx-light").toString();
         List<String> command = List.of(program, "-p", folder + "/", "-e", "stderr", "-c", "nginx.conf");
-        ChildProcess nginx = open(ChildProcess.start(ChildProcess.Spec.of("nginx", command, folder, folder.resolve("log"))));
+        ChildProcess nginx =
+                open(ChildProcess.start(ChildProcess.Spec.of("nginx", command, folder, folder.resolve("log"))));
         HealthCheck answers = () -> HealthChecks.status(site, "/up") == 204;
         answers.await("nginx", nginx, Duration.ofMinutes(1));
     }
@@ -201,11 +202,18 @@ class ExistingSiteIT {
     private static String send(int port, String line, String body, String... headers) throws IOException {
         StringBuilder request = new StringBuilder(line + " HTTP/1.0\r\nHost: shop.example.org\r\n");
         Stream.of(headers).forEach(header -> request.append(header).append("\r\n"));
-        request.append("Content-Length: ").append(body.length()).append("\r\n\r\n").append(body);
-        try (Socket socket = new Socket(PROXY_ADDRESS, port, InetAddress.getByName(CLIENT_ADDRESS), 0)) {
+        request.append("Content-Length: ")
+                .append(body.length())
+                .append("\r\n\r\n")
+                .append(body);
+        try (Socket socket = new Socket(loopback(PROXY_ADDRESS), port, loopback(CLIENT_ADDRESS), 0)) {
             socket.getOutputStream().write(request.toString().getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
+    }
+
+    private static InetAddress loopback(String address) throws IOException {
+        return InetAddress.getAllByName(address)[0];
     }
 
     private static void assertStatus(int status, String answer) {
