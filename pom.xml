@@ -83,6 +83,7 @@
     <uplot.version>1.6.30</uplot.version>
 
     <junit.version>5.14.5</junit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -95,12 +96,16 @@
     <test.groups.excluded>soak</test.groups.excluded>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>
-    <!-- Integration tests mostly wait for servers, so two JVMs run their classes side by side. -->
+    <!-- Integration tests mostly wait for servers, so two JVMs run their classes side by side. Modules that start whole stacks set 1. -->
     <integration.forks>2</integration.forks>
+    <!-- scripts/test runs several Mavens at a time, and each writes its reports into a folder of this name. -->
+    <test.job></test.job>
     <!-- A test that hangs fails after this time, with a dump of all threads. -->
     <test.timeouts>disabled_on_debug</test.timeouts>
     <unit.timeout>3m</unit.timeout>
     <integration.timeout>10m</integration.timeout>
+    <!-- The profile "prebuilt" sets another phase, because the Avro plugin has no option to skip it. -->
+    <avro.phase>generate-sources</avro.phase>
     <!-- -Dtest and -Dit.test name classes of one module, and -am builds others before it. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -172,6 +177,7 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.github.seancfoley</groupId><artifactId>ipaddress</artifactId><version>${ipaddress.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
@@ -297,6 +303,7 @@
         <configuration>
           <argLine>${test.jvm.options}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <reportsDirectory>${project.build.directory}/surefire-reports/${test.job}</reportsDirectory>
           <skipTests>${skipUnitTests}</skipTests>
           <excludes><exclude>**/*IT.java</exclude></excludes>
           <excludedGroups>${unit.groups.excluded}</excludedGroups>
@@ -315,6 +322,8 @@
         <configuration>
           <argLine>${test.jvm.options}</argLine>
           <forkCount>${integration.forks}</forkCount>
+          <reportsDirectory>${project.build.directory}/failsafe-reports/${test.job}</reportsDirectory>
+          <summaryFile>${project.build.directory}/failsafe-reports/${test.job}/failsafe-summary.xml</summaryFile>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.groups.excluded}</excludedGroups>
           <properties>
@@ -377,10 +386,36 @@
       </build>
     </profile>
     <profile>
-      <!-- What scripts/test runs unless it is asked for all: unit tests that are not "slow", and "essential" integration tests. -->
+      <!-- -Dprebuilt tests what an earlier "package" has left and changes none of it, so several such runs may share a checkout. -->
+      <id>prebuilt</id>
+      <activation><property><name>prebuilt</name></property></activation>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.gitcommitid.skip>true</maven.gitcommitid.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.clean.skip>true</maven.clean.skip>
+        <mdep.skip>true</mdep.skip>
+        <license.skipAddThirdParty>true</license.skipAddThirdParty>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <avro.phase>none</avro.phase>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+            <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- What scripts/test runs unless it is asked for all: unit tests that are not "slow" and need no further "tools",
+           and "essential" integration tests. -->
       <id>essential</id>
       <properties>
-        <unit.groups.excluded>slow</unit.groups.excluded>
+        <unit.groups.excluded>slow,tools</unit.groups.excluded>
         <test.groups>essential</test.groups>
       </properties>
     </profile>

@@ -16,6 +16,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <dist>${project.basedir}/../target/dist</dist>
+    <integration.forks>1</integration.forks>
   </properties>
 
   <dependencies>

@@ -28,7 +28,7 @@
         <artifactId>avro-maven-plugin</artifactId>
         <executions>
           <execution>
-            <phase>generate-sources</phase>
+            <phase>${avro.phase}</phase>
             <goals><goal>schema</goal></goals>
             <configuration>
               <sourceDirectory>${project.basedir}/src/main/avro</sourceDirectory>

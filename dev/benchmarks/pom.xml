@@ -15,6 +15,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <integration.forks>1</integration.forks>
   </properties>
 
   <dependencies>

@@ -32,7 +32,7 @@ missing_to_run() {
     { has_program setpriv && has_program taskset; } || echo util-linux
 }
 
-# What the tests need beyond a stack: scripts are linted, a client suite is in JavaScript, partitions may be behind a pooler, a web server writes access logs,
+# What scripts/test --all needs beyond a stack: scripts are linted, a client suite is in JavaScript, partitions may be behind a pooler, a web server writes access logs,
 # Prometheus checks the alerts, and a browser shows the console.
 missing_to_test() {
     has_program shellcheck || echo shellcheck

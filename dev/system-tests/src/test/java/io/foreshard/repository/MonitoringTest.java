@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,12 +38,14 @@ class MonitoringTest {
     private static final YAMLMapper YAML = new YAMLMapper();
 
     @Test
+    @Tag("tools")
     void theAlertsAreValidAndFireWhenTheyShould() throws Exception {
         promtool("check", "rules", ALERTS.toString());
         promtool("test", "rules", "src/test/resources/monitoring/alerts-test.yml");
     }
 
     @Test
+    @Tag("tools")
     void theQueriesOfTheDashboardAreValid(@TempDir Path folder) throws Exception {
         List<String> queries = new ObjectMapper().readTree(DASHBOARD.toFile()).findValuesAsText("expr");
         assertFalse(queries.isEmpty());
@@ -84,6 +87,7 @@ class MonitoringTest {
     }
 
     @Test
+    @Tag("tools")
     void thePrometheusOfTheCompositionScrapesEveryProcess(@TempDir Path folder) throws Exception {
         Path settings = Files.copy(Repository.ROOT.resolve("docker/prometheus.yml"), folder.resolve("prometheus.yml"));
         Files.copy(ALERTS, folder.resolve("alerts.yml"));
@@ -128,7 +132,7 @@ class MonitoringTest {
             String output = new String(process.getInputStream().readAllBytes(), UTF_8);
             assertEquals(0, process.waitFor(), output);
         } catch (IOException e) {
-            throw new AssertionError("promtool does not run; scripts/test installs it", e);
+            throw new AssertionError("promtool does not run; scripts/test --all installs it", e);
         }
     }
 }

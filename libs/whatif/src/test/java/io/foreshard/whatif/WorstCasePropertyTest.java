@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,13 +35,23 @@ class WorstCasePropertyTest {
     private static final int MAX_ACCESSES = 3_000;
     private static final double EXTRA_MOVES = 15;
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("foreshard.seeds", 6));
+    static LongStream furtherSeeds() {
+        return LongStream.rangeClosed(2, Math.max(2, Long.getLong("foreshard.seeds", 6)));
+    }
+
+    @Test
+    void no_item_pays_more_than_the_bound() {
+        assertBound(1);
     }
 
     @ParameterizedTest
-    @MethodSource("seeds")
-    void no_item_pays_more_than_the_bound(long seed) {
+    @MethodSource("furtherSeeds")
+    @Tag("slow")
+    void no_item_pays_more_than_the_bound_with_further_seeds(long seed) {
+        assertBound(seed);
+    }
+
+    private static void assertBound(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Map<ItemId, List<Access>> items = new HashMap<>();
         for (long gap : GAPS_MILLIS) {

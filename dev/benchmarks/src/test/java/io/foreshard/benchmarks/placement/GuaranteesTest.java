@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.IntBinaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Demand that nothing can be learnt from, or that makes a fool of whoever learns: hardly worse than the best fixed rule, once there was time to see it. */
@@ -64,17 +65,20 @@ class GuaranteesTest {
     }
 
     @Test
+    @Tag("slow")
     void accessesFromAnywhere() {
         Random random = new Random(1);
         assertHardlyWorse(overBestRule((item, round) -> random.nextInt(REGIONS.size())));
     }
 
     @Test
+    @Tag("slow")
     void twoRegionsByTurns() {
         assertHardlyWorse(overBestRule((item, round) -> (item + round) % 2));
     }
 
     @Test
+    @Tag("slow")
     void aNewHabitAfterEveryLearntOne() {
         assertHardlyWorse(overBestRule((item, round) -> {
             int week = round / 336;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -98,6 +99,7 @@ class PlacementBenchmarkTest {
     }
 
     @Test
+    @Tag("slow")
     void cuttingTheTraceLeavesTheDecisionsBeforeUnchanged() throws IOException {
         List<String> rows = tides(10);
         List<String> whole = decisions(write("whole.csv", rows));
@@ -138,6 +140,7 @@ class PlacementBenchmarkTest {
 
     /** On generated demand with learnable tides the forecast is worth a tenth at least. */
     @Test
+    @Tag("slow")
     void meansInPlaceOfForecastsCostMore() throws IOException {
         Path json = folder.resolve("out.json");
         CommandLine command = new CommandLine(new PlacementBenchmark()).setErr(new PrintWriter(printed));

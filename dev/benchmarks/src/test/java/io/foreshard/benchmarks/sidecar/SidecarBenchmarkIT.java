@@ -20,17 +20,20 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** A short run with everything real: each group is measured, and its reads come from the tier it is named for. */
+@Tag("stack")
 class SidecarBenchmarkIT {
 
     @TempDir
     private Path folder = Path.of("");
 
     @Test
+    @Tag("release")
     void a_quick_run_measures_every_group() throws Exception {
         Path out = folder.resolve("out.json");
         StringWriter said = new StringWriter();

@@ -9,11 +9,14 @@ import io.foreshard.stack.report.CommandLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The shop of examples/shop in three regions, while its customers' rows follow them. */
+@Tag("stack")
+@Tag("release")
 class ShopDemoIT {
 
     @TempDir

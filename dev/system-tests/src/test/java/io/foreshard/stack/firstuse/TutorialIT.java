@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the commands of docs/tutorial.md in one shell, and expects the output that the page shows. Numbers and ids may differ, since they depend on the time of
  * day, and "…" on the page stands for any text.
  */
+@Tag("stack")
 class TutorialIT {
 
     private static final Path PROJECT = Release.CURRENT.project();

@@ -1,0 +1,83 @@
+# Condenses the logs and reports of scripts/test. To be sourced after all.sh.
+# shellcheck shell=bash
+
+# Each job, which is one run of Maven, has a log here.
+# shellcheck disable=SC2154
+logs=$project/target/test-logs
+failed_jobs=()
+
+forget_results() {
+    in_modules target/surefire-reports target/failsafe-reports | xargs -r -d '\n' rm -rf
+    rm -rf "$logs"
+    mkdir -p "$logs"
+}
+
+record_failure() {
+    failed_jobs+=("$1")
+}
+
+# Reads Maven's output and shows the name of each test that fails.
+show_failed_tests() {
+    sed -unE 's/^\[ERROR\] (io\.foreshard\.([a-z]+\.)*)?([^ ].*) -- Time elapsed.*<<< (FAILURE|ERROR)!$/failed: \3/p' >&2
+}
+
+# reports [JOB]: lists the reports of this job, or of all jobs.
+reports() {
+    in_modules "target/surefire-reports/${1:-}" "target/failsafe-reports/${1:-}" | xargs -r -d '\n' -I{} find {} -name 'TEST-*.xml'
+}
+
+# Reads names of reports and prints, for each: module, class, tests, failures with errors, skipped tests, seconds.
+read_reports() {
+    local report name
+    while IFS= read -r report; do
+        name=${report#"$project/"}
+        awk -v module="${name%%/target/*}" '
+            function attribute(key) { return match($0, " " key "=\"[^\"]*") ? substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3) : "" }
+            /^<testsuite / { class = attribute("name"); sub(/.*\./, "", class); gsub(/ /, "_", class); seconds = attribute("time") }
+            /^  <testcase / { tests++ }
+            /^    <(failure|error)[ >\/]/ { failed++ }
+            /^    <skipped[ >\/]/ { skipped++ }
+            END { print module, class, tests + 0, failed + 0, skipped + 0, seconds + 0 }' "$report"
+    done
+}
+
+# Prints a line for each module in which this job ran tests.
+show_modules() {
+    local kind=integration
+    case $1 in
+        unit) kind=unit ;;
+        stacks) kind=stack ;;
+    esac
+    reports "$1" | read_reports | awk -v kind="$kind" '
+        { tests[$1] += $3; failed[$1] += $4; seconds[$1] += $6 }
+        END {
+            for (module in tests) {
+                printf "%-22s %5d %-17s %5d s%s\n", module, tests[module], kind " tests", seconds[module], failed[module] ? "  " failed[module] " FAILED" : ""
+            }
+        }' | sort >&2
+}
+
+# Prints the errors of a job, without Maven's general advice and without the lines that its summaries repeat.
+show_errors() {
+    printf '\nFAILED: %s; the whole output is in %s\n' "$1" "$logs/$1.log"
+    awk '
+        !/^\[ERROR\] +[^ ]|^\[WARNING\] .*\.java:/ { next }
+        /Time elapsed|\[Help [0-9]|Re-run Maven|full stack trace|For more information|After correcting|mvn <args>|dump files|Command was|\tat / { next }
+        !seen[$0]++ && shown++ < 40 { print "  " substr($0, 1, 300) }' "$logs/$1.log"
+}
+
+# Prints the slowest classes, the failures and the totals, and ends the script.
+finish() {
+    local results job
+    results=$(reports | read_reports)
+    [ -z "$results" ] || sort -k6,6rn <<<"$results" | awk 'NR == 1 { print "\nThe slowest test classes:" } NR <= 10 { printf "%6d s  %s\n", $6, $2 }'
+    for job in "${failed_jobs[@]}"; do
+        show_errors "$job"
+    done
+    awk -v seconds="$SECONDS" '
+        { tests += $3; failed += $4; skipped += $5 }
+        END { printf "\n%d tests, %d failed, %d skipped, in %d min %d s\n", tests, failed, skipped, seconds / 60, seconds % 60 }' <<<"$results"
+    [ ${#failed_jobs[@]} -eq 0 ] || fail "FAILED: ${failed_jobs[*]}"
+    echo "Everything passed."
+    exit 0
+}
