@@ -15,6 +15,7 @@ import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.PrefetchHint;
+import io.foreshard.servers.Await;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Served;
@@ -117,11 +118,7 @@ class PrefetchingTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < until, () -> "not in time: " + what);
-            pause(5);
-        }
+        Await.atMost(Duration.ofSeconds(10)).everyMillis(5).until(what, condition::getAsBoolean);
     }
 
     private static void pause(long millis) {

@@ -19,6 +19,7 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.TopicCreation;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PortLease;
@@ -250,13 +251,7 @@ final class SidecarWorld implements AutoCloseable {
 
     /** Waits until it holds. */
     static void await(String what, Duration atMost, Condition condition) throws Exception {
-        long until = System.nanoTime() + atMost.toNanos();
-        while (!condition.holds()) {
-            if (System.nanoTime() > until) {
-                throw new AssertionError("not within " + atMost.toMillis() + " ms: " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
+        Await.atMost(atMost).everyMillis(20).until(what, condition::holds);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.PortLease;
@@ -133,13 +134,14 @@ class ArchiveIT {
     }
 
     private static void awaitLine(ChildProcess process, String text) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!Files.readString(process.log()).contains(text)) {
-            if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new AssertionError("no '" + text + "' in the log:\n" + Files.readString(process.log()));
-            }
-            Thread.sleep(100);
-        }
+        Await.atMost(SOON)
+                .everyMillis(100)
+                .until(
+                        "'" + text + "' in the log",
+                        () -> !process.isAlive()
+                                || Files.readString(process.log()).contains(text));
+        String log = Files.readString(process.log());
+        assertTrue(log.contains(text), () -> "no '" + text + "' in the log:\n" + log);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.foreshard.flink;
 
+import io.foreshard.servers.Await;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -125,6 +126,19 @@ public final class JobCluster implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** Returns when a checkpoint is complete that began after this call. One may be under way already, so that takes two. */
+    public void awaitCheckpoint(JobID job) throws Exception {
+        long before = completedCheckpoints(job);
+        Await.atMost(Duration.ofSeconds(60))
+                .everyMillis(100)
+                .until("two checkpoints", () -> completedCheckpoints(job) >= before + 2);
+    }
+
+    private long completedCheckpoints(JobID job) throws Exception {
+        var statistics = cluster.getExecutionGraph(job).get().getCheckpointStatsSnapshot();
+        return statistics == null ? 0 : statistics.getCounts().getNumberOfCompletedCheckpoints();
     }
 
     /** Whether a job failed and was started again since it was submitted. */

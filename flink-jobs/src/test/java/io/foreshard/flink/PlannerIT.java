@@ -108,7 +108,7 @@ class PlannerIT {
                     Topic.MOBILITY_SCORES,
                     item.customerId(),
                     RecordCodec.of(MobilityScore.class).encode(Turns.score(item, "ap-south-1", 40, windowEnd)));
-            Thread.sleep(1500); // a checkpoint or two
+            flink.awaitCheckpoint(job);
             flink.replaceTaskManager();
 
             // After the crash the planner still knows where the item went, and where it will be asked for next.

@@ -28,6 +28,7 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.servers.Await;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -207,13 +208,7 @@ public final class TestClient implements AutoCloseable {
     }
 
     public static void await(String what, Duration atMost, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                fail("not within " + atMost + ": " + what);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        Await.atMost(atMost).until(what, condition::getAsBoolean);
     }
 
     @Override

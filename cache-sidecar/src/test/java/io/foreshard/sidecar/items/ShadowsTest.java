@@ -19,6 +19,7 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.servers.Await;
 import io.foreshard.simulation.ModelPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -158,9 +159,8 @@ class ShadowsTest {
     }
 
     private void awaitReads(long reads) throws InterruptedException {
-        for (int i = 0; i < 500 && store.inspect(ITEM).shadowReads() < reads; i++) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        Await.atMost(Duration.ofSeconds(30))
+                .until(reads + " reads of the shadow", () -> store.inspect(ITEM).shadowReads() >= reads);
         assertEquals(reads, store.inspect(ITEM).shadowReads());
     }
 

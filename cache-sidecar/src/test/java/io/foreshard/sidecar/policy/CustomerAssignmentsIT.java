@@ -25,6 +25,7 @@ import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.EtcdOptions;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.simulation.ModelPartitionStore;
@@ -236,10 +237,7 @@ class CustomerAssignmentsIT {
     }
 
     private static void awaitAssignment(AbandonedAssignments watch) throws InterruptedException {
-        for (int look = 0; look < 3000 && watch.underWay() == 0; look++) {
-            Thread.sleep(10);
-        }
-        assertTrue(watch.underWay() > 0, "the watch has not seen the reservation");
+        Await.atMost(Duration.ofSeconds(30)).until("the watch sees the reservation", () -> watch.underWay() > 0);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -25,6 +26,7 @@ import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -112,11 +114,7 @@ class RedisRegionalCacheIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long until = System.currentTimeMillis() + SOON_MILLIS;
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.currentTimeMillis() < until, () -> "not in time: " + what);
-            pause();
-        }
+        Await.atMost(Duration.ofMillis(SOON_MILLIS)).until(what, condition::getAsBoolean);
     }
 
     private static void pause() {

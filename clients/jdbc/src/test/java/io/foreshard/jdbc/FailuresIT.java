@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.SelfSigned;
@@ -218,11 +219,7 @@ class FailuresIT {
         try (Connection connection = patient.forCustomer(other).getConnection()) {
             assertEquals("1", Movers.text(connection, "SELECT 1"));
         }
-        assertTimeoutPreemptively(HANGS, () -> {
-            while (!partitions.map.accesses.containsKey(other + ":shop READ")) {
-                Thread.sleep(20);
-            }
-        });
+        Await.atMost(HANGS).until("the other report", () -> partitions.map.accesses.containsKey(other + ":shop READ"));
     }
 
     @Test

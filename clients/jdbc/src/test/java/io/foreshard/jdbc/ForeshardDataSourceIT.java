@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PortLease;
@@ -333,9 +334,7 @@ class ForeshardDataSourceIT {
             connection.rollback();
         }
         for (String access : List.of("300:shop WRITE", "300:shop READ")) {
-            for (int i = 0; i < 100 && !map.accesses.containsKey(access); i++) {
-                Thread.sleep(20);
-            }
+            Await.atMost(Duration.ofSeconds(20)).until(access, () -> map.accesses.containsKey(access));
             assertEquals(
                     1, map.accesses.getOrDefault(access, new AtomicInteger()).get(), access);
         }
@@ -350,9 +349,8 @@ class ForeshardDataSourceIT {
                 Connection reporting = shop.forCustomer("310").getConnection()) {
             update(behindProxy, COUNT, 310L);
             assertEquals("1", Movers.text(reporting, "SELECT orders FROM customers WHERE id = 310"));
-            for (int i = 0; i < 1000 && !map.accesses.containsKey("310:shop READ"); i++) {
-                Thread.sleep(20);
-            }
+            Await.atMost(Duration.ofSeconds(20))
+                    .until("the report of the read", () -> map.accesses.containsKey("310:shop READ"));
             assertEquals(
                     List.of("310:shop READ"),
                     map.accesses.keySet().stream()

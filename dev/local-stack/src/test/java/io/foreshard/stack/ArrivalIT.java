@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.TemporaryFolder;
 import java.io.IOException;
 import java.net.URI;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
@@ -64,12 +64,10 @@ class ArrivalIT {
 
     /** Until copies may be kept here, which they may not before the policies were read. */
     private static void awaitCopies(Jedis client) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (count(client, "reads_local_cache") == 0) {
-            assertTrue(System.nanoTime() < deadline, "no copy was kept in time");
+        Await.atMost(Duration.ofMinutes(1)).everyMillis(50).until("a copy is kept", () -> {
             String unused = client.get("somebody:else");
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+            return count(client, "reads_local_cache") > 0;
+        });
     }
 
     /** With ten items each, and all of them at home in the one region. */
@@ -121,13 +119,11 @@ class ArrivalIT {
     /** Until the sidecar elsewhere has heard of every change made before. */
     private static void awaitChangesUntil(long writtenMillis, LocalStack stack) throws Exception {
         int port = stack.configuration().sidecar(ELSEWHERE).orElseThrow().metricsPort();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        double lagMillis = Double.POSITIVE_INFINITY;
-        while (lagMillis > System.currentTimeMillis() - writtenMillis) {
-            assertTrue(System.nanoTime() < deadline, "the change log was not followed in time");
-            TimeUnit.MILLISECONDS.sleep(100);
-            lagMillis = 1000 * lagSeconds(port);
-        }
+        Await.atMost(Duration.ofMinutes(1))
+                .everyMillis(100)
+                .until(
+                        "the change log is followed",
+                        () -> 1000 * lagSeconds(port) <= System.currentTimeMillis() - writtenMillis);
     }
 
     private static double lagSeconds(int port) throws IOException, InterruptedException {

@@ -13,6 +13,7 @@ import io.foreshard.schemas.ScoreTrigger;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.KafkaSecurity;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -183,11 +184,7 @@ class FlinkClusterIT {
     }
 
     private static void awaitJobs(FlinkRest flink) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!flink.run(FlinkJobs.JOBS.size())) {
-            assertTrue(System.nanoTime() < deadline, "the jobs do not run again");
-            Thread.sleep(100);
-        }
+        Await.atMost(PATIENCE).everyMillis(100).until("the jobs run again", () -> flink.run(FlinkJobs.JOBS.size()));
     }
 
     private static ComponentRecord record(LocalStack stack, String name) {

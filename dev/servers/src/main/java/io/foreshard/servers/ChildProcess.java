@@ -192,6 +192,16 @@ public final class ChildProcess implements AutoCloseable {
         stop();
     }
 
+    /** Quotes the end of the log of each child that has not been stopped, also if it has died. */
+    static String quoteLogs() {
+        StringBuilder text = new StringBuilder();
+        for (ChildProcess child : LIVING) {
+            String state = child.isAlive() ? " runs" : " has ended with code " + child.exitCode();
+            text.append("\n\n").append(child.spec.name()).append(state).append(LogTail.quote(child.log()));
+        }
+        return text.toString();
+    }
+
     private List<ProcessHandle> family() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .toList();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
 import io.foreshard.servers.PortLease;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -208,11 +210,10 @@ class LatencyProxyIT {
     }
 
     private void awaitConnections(int expected) {
-        long deadline = System.nanoTime() + 5_000_000_000L;
-        while (proxy.report().get(0).connections() != expected) {
-            assertTrue(System.nanoTime() < deadline, () -> proxy.report().toString());
-            Thread.onSpinWait();
-        }
+        Await.atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> expected + " connections in " + proxy.report(),
+                        () -> proxy.report().get(0).connections() == expected);
     }
 
     private interface Action {

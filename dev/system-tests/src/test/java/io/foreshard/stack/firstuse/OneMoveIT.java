@@ -3,11 +3,11 @@ package io.foreshard.stack.firstuse;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.LocalStack;
@@ -18,7 +18,6 @@ import io.foreshard.stack.TopicTail;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,10 +85,6 @@ class OneMoveIT {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, () -> "still waiting for " + what);
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Await.atMost(SOON).everyMillis(100).until(what, condition::getAsBoolean);
     }
 }

@@ -1,10 +1,10 @@
 package io.foreshard.stack.firstuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
@@ -16,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -111,15 +110,14 @@ final class Operator {
     }
 
     private static JsonNode await(Question question, Runnable traffic, Predicate<JsonNode> expected) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (true) {
-            traffic.run();
-            String text = question.ask();
-            if (text.startsWith("{") && expected.test(JSON.readTree(text))) {
-                return JSON.readTree(text);
-            }
-            assertTrue(System.nanoTime() - deadline < 0, () -> "not the expected answer:\n" + text);
-            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
-        }
+        String[] answer = {""};
+        Await.atMost(SOON)
+                .everyMillis(PAUSE.toMillis())
+                .until(() -> "the expected answer, in place of:\n" + answer[0], () -> {
+                    traffic.run();
+                    answer[0] = question.ask();
+                    return answer[0].startsWith("{") && expected.test(JSON.readTree(answer[0]));
+                });
+        return JSON.readTree(answer[0]);
     }
 }

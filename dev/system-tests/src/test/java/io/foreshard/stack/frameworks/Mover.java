@@ -1,7 +1,6 @@
 package io.foreshard.stack.frameworks;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
@@ -22,6 +21,7 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
+import io.foreshard.servers.Await;
 import io.foreshard.stack.DirectStores;
 import java.time.Duration;
 import java.util.HashMap;
@@ -69,15 +69,14 @@ final class Mover implements AutoCloseable {
         Map<ItemId, Long> epochs = new HashMap<>();
         items().forEach(item -> epochs.put(item, map.locate(item).home().epoch()));
         assertFalse(epochs.isEmpty(), "nothing was stored");
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!epochs.isEmpty()) {
-            assertTrue(System.nanoTime() < deadline && !moving.isDone(), () -> "not moved: " + epochs.keySet());
-            Thread.sleep(100);
+        Await.atMost(SOON).everyMillis(100).until(() -> "the moves of " + epochs.keySet(), () -> {
+            assertFalse(moving.isDone(), "no more moves are requested");
             Set<ItemId> present = items();
             epochs.entrySet()
                     .removeIf(before -> !present.contains(before.getKey())
                             || map.locate(before.getKey()).home().epoch() > before.getValue());
-        }
+            return epochs.isEmpty();
+        });
     }
 
     private Set<ItemId> items() {

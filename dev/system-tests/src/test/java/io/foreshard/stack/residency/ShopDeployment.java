@@ -2,13 +2,13 @@ package io.foreshard.stack.residency;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Role;
 import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.JavaProgram;
@@ -303,11 +303,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, () -> "waited in vain for " + what + logs());
-            Thread.sleep(100);
-        }
+        Await.atMost(SOON).everyMillis(100).until(what, condition);
     }
 
     String logs() {

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -282,11 +284,11 @@ class NeighboursIT {
     }
 
     private static void await(Connection connection, String query, String value) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!TwoRegions.lastValue(connection, query).equals(value)) {
-            assertTrue(System.nanoTime() < deadline, "the database does not answer " + query + " with " + value);
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Await.atMost(Duration.ofMinutes(1))
+                .everyMillis(50)
+                .until(
+                        "the database answers " + query + " with " + value,
+                        () -> TwoRegions.lastValue(connection, query).equals(value));
     }
 
     /** Makes another database in the same server with pg_dump, and connects to it as a superuser. */

@@ -1,0 +1,63 @@
+package io.foreshard.servers;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/**
+ * Lets a test wait for a condition. When the time is up, the failure quotes the logs of the servers that this JVM has
+ * started and not stopped, because their folders are gone when somebody reads the report. The condition runs in the
+ * caller's thread, and what it throws ends the wait. Immutable.
+ */
+public final class Await {
+
+    private static final Duration DEFAULT_INTERVAL = Duration.ofMillis(10);
+
+    private final Duration limit;
+    private final Duration interval;
+
+    private Await(Duration limit, Duration interval) {
+        this.limit = limit;
+        this.interval = interval;
+    }
+
+    public static Await atMost(Duration limit) {
+        return new Await(limit, DEFAULT_INTERVAL);
+    }
+
+    /** Sets the pause between two checks, for a condition that is expensive to check. */
+    public Await everyMillis(long millis) {
+        return new Await(limit, Duration.ofMillis(millis));
+    }
+
+    /** @throws AssertionError if the condition does not come true in time */
+    public void until(String what, Callable<Boolean> condition) {
+        until(() -> what, condition);
+    }
+
+    /** The description is computed after the last check, so it can show what that check has seen. */
+    public void until(Supplier<String> what, Callable<Boolean> condition) {
+        AtomicBoolean holds = new AtomicBoolean();
+        try {
+            Awaitility.await()
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(interval)
+                    .atMost(limit)
+                    .until(() -> {
+                        holds.set(condition.call());
+                        return holds.get();
+                    });
+        } catch (ConditionTimeoutException late) {
+            // A check that began in time counts, however long a busy machine took for it.
+            if (!holds.get()) {
+                throw new AssertionError(
+                        "not within " + limit.toMillis() + " ms: " + what.get() + ChildProcess.quoteLogs(), late);
+            }
+        }
+    }
+}
