@@ -28,7 +28,8 @@ async function sessions() {
 }
 
 async function lock(clients) {
-    const mutexOn = (client) => new Mutex(client, 'order-7');
+    // The defaults of ten seconds could run out on a busy machine.
+    const mutexOn = (client) => new Mutex(client, 'order-7', { lockTimeout: 60_000, acquireTimeout: 60_000 });
     const first = mutexOn(clients[0]);
     await clients[0].set('node-count', 0);
     await first.acquire();

@@ -6,7 +6,9 @@ require "rack/mock"
 
 # Rails only logs the errors of its cache, so the program ends as soon as one is logged.
 ActiveSupport::Cache::Store.logger = Logger.new($stdout, level: :error, formatter: ->(*, message) { abort message })
-US, EU = ARGV.map { |port| ActiveSupport::Cache.lookup_store(:redis_cache_store, url: "redis://127.0.0.1:#{port}") }
+# The default of one second could run out on a busy machine.
+LIMITS = { connect_timeout: 60, read_timeout: 60, write_timeout: 60 }
+US, EU = ARGV.map { |port| ActiveSupport::Cache.lookup_store(:redis_cache_store, url: "redis://127.0.0.1:#{port}", **LIMITS) }
 
 def move
   puts "move"

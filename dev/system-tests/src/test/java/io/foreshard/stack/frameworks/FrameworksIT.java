@@ -18,8 +18,6 @@ import io.lettuce.core.api.sync.RedisCommands;
 import jakarta.servlet.http.Cookie;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.springframework.cache.Cache;
 import org.springframework.mock.web.MockHttpServletResponse;
 
@@ -45,8 +43,8 @@ import org.springframework.mock.web.MockHttpServletResponse;
  * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/redis-clients.md. Each runs in both regions while its
  * items move. The programs in other languages are in {@code src/test/resources/frameworks}; they print "move" to wait for a move of all their items.
  *
- * <p>The libraries and the sidecar keep their default time limits, of which Rails' single second is the shortest. An overloaded machine can exceed any of them,
- * so a scenario that ends for that reason, and for no other, is reported and starts again.
+ * <p>Any error fails a scenario. The time limits of the sidecar, Rails and redis-semaphore are raised, because their defaults of one to ten
+ * seconds would measure the machine, on which a whole stack and another test share two cores. All other settings of the libraries are their defaults.
  */
 class FrameworksIT {
 
@@ -54,18 +52,12 @@ class FrameworksIT {
     private static final Region EU = new Region("eu-west");
     private static final Path PROGRAMS = Path.of("target", "frameworks");
 
-    private static final int ATTEMPTS = 5;
-
-    /** The errors of the sidecar, Rails and redis-semaphore when a time limit has passed. */
-    private static final Pattern TOO_SLOW = Pattern.compile(
-            "TRYAGAIN|OVERLOADED|UNKNOWN whether|UNAVAILABLE the home|Redis::TimeoutError|Acquire mutex .* timeout|Lost mutex");
-
     private static TemporaryFolder folder;
     private static LocalStack stack;
     private static Mover mover;
 
     @BeforeAll
-    static void start() throws Throwable {
+    static void start() throws Exception {
         installPrograms();
         folder = TemporaryFolder.create("frameworks-it");
         String rules = documentedRules();
@@ -77,14 +69,22 @@ class FrameworksIT {
                     options.flink = FlinkMode.NONE;
                     options.executors = 1;
                     options.settings.putAll(Map.of(
-                            "sidecar.keyRules", rules,
-                            "sidecar.multiAsBatch", "true",
-                            "controlGroup.share", "0",
-                            "executor.cooldown", "10s"));
+                            "sidecar.keyRules",
+                            rules,
+                            "sidecar.multiAsBatch",
+                            "true",
+                            "sidecar.freezeWaitBound",
+                            "20s",
+                            "sidecar.requestTimeout",
+                            "20s",
+                            "controlGroup.share",
+                            "0",
+                            "executor.cooldown",
+                            "10s"));
                 }),
                 Progress.SILENT);
         mover = new Mover(stack.configuration());
-        repeatIfTooSlow(FrameworksIT::warmUp);
+        warmUp();
     }
 
     /** npm installs the versions of the lock file, and does nothing if they are there. */
@@ -120,21 +120,9 @@ class FrameworksIT {
         }
     }
 
-    private static void repeatIfTooSlow(Executable scenario) throws Throwable {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                withClient(US, FrameworksIT::deleteAll);
-                scenario.execute();
-                return;
-            } catch (AssertionError | Exception failure) {
-                StringWriter trace = new StringWriter();
-                failure.printStackTrace(new PrintWriter(trace));
-                if (attempt == ATTEMPTS || !TOO_SLOW.matcher(trace.toString()).find()) {
-                    throw failure;
-                }
-                System.out.println("attempt " + attempt + " exceeded a time limit: " + failure);
-            }
-        }
+    @BeforeEach
+    void deleteEarlierKeys() {
+        withClient(US, FrameworksIT::deleteAll);
     }
 
     /** Only keys that hold a value are moved, so those of earlier scenarios do not slow the next one. Laravel uses the second database too. */
@@ -162,22 +150,22 @@ class FrameworksIT {
 
     /** Debian's packages are installed for Debian's own interpreters, which need not be the first on the PATH. */
     @Test
-    void django_with_a_lock_and_a_rate_limiter() throws Throwable {
+    void django_with_a_lock_and_a_rate_limiter() throws Exception {
         run("/usr/bin/python3", "django_app.py");
     }
 
     @Test
-    void laravel() throws Throwable {
+    void laravel() throws Exception {
         run("/usr/bin/php", "laravel_app.php");
     }
 
     @Test
-    void rails() throws Throwable {
+    void rails() throws Exception {
         run("/usr/bin/ruby", "rails_app.rb");
     }
 
     @Test
-    void connect_redis_with_a_lock_and_a_rate_limiter() throws Throwable {
+    void connect_redis_with_a_lock_and_a_rate_limiter() throws Exception {
         run("node", "node_app.mjs");
     }
 
@@ -188,11 +176,7 @@ class FrameworksIT {
                 .start();
     }
 
-    private static void run(String interpreter, String program) throws Throwable {
-        repeatIfTooSlow(() -> runOnce(interpreter, program));
-    }
-
-    private static void runOnce(String interpreter, String program) throws IOException, InterruptedException {
+    private static void run(String interpreter, String program) throws IOException, InterruptedException {
         Process process = start(
                 interpreter, program, Integer.toString(stack.sidecarPort(US)), Integer.toString(stack.sidecarPort(EU)));
         List<String> output = new ArrayList<>();
@@ -213,11 +197,7 @@ class FrameworksIT {
     }
 
     @Test
-    void spring_session_with_security_and_spring_cache() throws Throwable {
-        repeatIfTooSlow(FrameworksIT::runSpring);
-    }
-
-    private static void runSpring() throws Exception {
+    void spring_session_with_security_and_spring_cache() throws Exception {
         try (SpringApplication us = new SpringApplication(stack.sidecarPort(US));
                 SpringApplication eu = new SpringApplication(stack.sidecarPort(EU))) {
             MockHttpServletResponse form = us.send("GET", "/login", Map.of());
