@@ -28,12 +28,21 @@ record JvmProgram(
                 main.getName(), List.of(arguments), List.of("-Xmx" + heap), JavaProgram::classPath, Map.of());
     }
 
+    /** Returns this program with further options of the JVM, which its own override. */
+    JvmProgram with(List<String> further) {
+        List<String> all = new ArrayList<>(further);
+        all.addAll(options);
+        return new JvmProgram(mainClass, arguments, all, classPath, environment);
+    }
+
     ChildProcess.Spec spec(String name, Path runFolder) {
         List<String> jvm = new ArrayList<>(List.of(
                 "-XX:+UseSerialGC",
                 // A dozen JVMs start together: the optimizing compiler would take what they need.
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
+                // Otherwise a JVM collects its whole heap several times while it loads its classes.
+                "-XX:MetaspaceSize=128m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + runFolder.resolve("log4j2.xml").toUri()));

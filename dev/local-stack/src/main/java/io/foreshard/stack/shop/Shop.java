@@ -33,6 +33,9 @@ public final class Shop {
     /** The table group, and so the item of a customer's rows. */
     public static final String ITEM = "shop";
 
+    /** The item of a customer's wishlist, which the shop keeps behind the sidecars. */
+    public static final String WISHLIST = "wishlist";
+
     /** As what the application logs in. */
     private static final String ROLE = "shop_application";
 

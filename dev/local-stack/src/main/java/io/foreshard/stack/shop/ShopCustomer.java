@@ -50,9 +50,20 @@ public final class ShopCustomer {
         return Shop.item(id);
     }
 
-    /** Why the latest purchase failed. */
+    /** Why the latest purchase or sign-up failed. */
     public String failure() {
         return failure;
+    }
+
+    /** Gives the customer a home without writing a row, and returns whether that succeeded. */
+    public boolean signUp() {
+        try {
+            shop.signUp(id);
+            return true;
+        } catch (SQLException e) {
+            failure = String.valueOf(e.getMessage());
+            return false;
+        }
     }
 
     /**
