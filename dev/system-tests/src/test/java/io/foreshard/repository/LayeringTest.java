@@ -123,7 +123,7 @@ class LayeringTest {
     @CsvSource({
         "jetcd, io.etcd.., partitions.etcd..",
         "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. examples.. stack.shop..",
-        "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
+        "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
         "Flink, org.apache.flink.., flink.. stack..",
     })
     void aLibraryIsUsedInItsPackagesOnly(String library, String packages, String users) {

@@ -16,10 +16,12 @@ import org.springframework.web.server.ResponseStatusException;
 class Pages {
 
     private final Orders orders;
+    private final Wishlists wishlists;
     private final ForeshardDataSource shop;
 
-    Pages(Orders orders, ForeshardDataSource shop) {
+    Pages(Orders orders, Wishlists wishlists, ForeshardDataSource shop) {
         this.orders = orders;
+        this.wishlists = wishlists;
         this.shop = shop;
     }
 
@@ -42,6 +44,23 @@ class Pages {
         if (!orders.place(customer, order)) {
             throw unknown();
         }
+    }
+
+    @PutMapping("/customers/{customer}/language/{language:[a-z]{2}}")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void chooseLanguage(@PathVariable("customer") String customer, @PathVariable("language") String language) {
+        wishlists.chooseLanguage(customer, language);
+    }
+
+    @GetMapping("/customers/{customer}/wishlist")
+    Wishlists.Wishlist wishlist(@PathVariable("customer") String customer) {
+        return wishlists.of(customer);
+    }
+
+    @PostMapping("/customers/{customer}/wishlist/{article:\\w{1,64}}")
+    @ResponseStatus(HttpStatus.CREATED)
+    void addToWishlist(@PathVariable("customer") String customer, @PathVariable("article") String article) {
+        wishlists.add(customer, article);
     }
 
     private static ResponseStatusException unknown() {
