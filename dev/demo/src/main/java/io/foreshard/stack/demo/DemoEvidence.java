@@ -1,9 +1,12 @@
 package io.foreshard.stack.demo;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.stack.demo.DemoResult.Prefetch;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * All that was seen during the replay. Immutable.
@@ -24,6 +27,21 @@ record DemoEvidence(
         List<Observation> observations,
         List<MoveObserved> moves,
         NavigableMap<Long, Prefetch> prefetches) {
+
+    /** Returns what concerns the customers' rows in a table group. Rows are never prefetched. */
+    DemoEvidence ofTables(String group) {
+        Predicate<ItemId> rows = item -> item.itemId().equals(group);
+        return new DemoEvidence(
+                seed,
+                startMillis,
+                endMillis,
+                served.stream().filter(access -> rows.test(access.item())).toList(),
+                observations.stream()
+                        .filter(seen -> rows.test(seen.access().item()))
+                        .toList(),
+                moves.stream().filter(move -> rows.test(move.item())).toList(),
+                new TreeMap<>());
+    }
 
     /** What was counted between two event times. */
     Prefetch prefetched(long fromMillis, long toMillis) {

@@ -17,9 +17,9 @@ final class DemoOptions {
 
     @Option(
             names = "--duration",
-            defaultValue = "3m",
+            defaultValue = "90s",
             description = "How long to replay, e.g. 90s, 3m, 1h (default: ${DEFAULT-VALUE}).")
-    Duration duration = Duration.ofMinutes(3);
+    Duration duration = Duration.ofSeconds(90);
 
     @Option(names = "--seed", description = "Seed of the generated workload (default: ${DEFAULT-VALUE}).")
     long seed = 1;
@@ -28,7 +28,7 @@ final class DemoOptions {
             names = "--tables",
             description =
                     "The customers are those of a Spring Boot shop (examples/shop): their rows in its own PostgreSQL "
-                            + "tables migrate while it is used.")
+                            + "tables migrate while it is used, and their wishlists are behind the sidecars.")
     boolean tables;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the result as JSON.")
@@ -55,11 +55,13 @@ final class DemoOptions {
                     + "without any knowledge (default: ${DEFAULT-VALUE}).")
     int historyDays = 7;
 
-    @Option(names = "--customers", description = "Customers of the generated workload (default: 100).")
+    @Option(
+            names = "--customers",
+            description = "Customers of the generated workload (default: 100, with --tables 50).")
     @Nullable
     Integer givenCustomers;
 
-    @Option(names = "--rate", description = "Accesses per second, on average (default: 250, with --tables 50).")
+    @Option(names = "--rate", description = "Accesses per second, on average (default: 250, with --tables 30).")
     @Nullable
     Integer givenRate;
 
@@ -113,11 +115,11 @@ final class DemoOptions {
     boolean stay;
 
     int customers() {
-        return givenCustomers != null ? givenCustomers : 100;
+        return givenCustomers != null ? givenCustomers : tables ? 50 : 100;
     }
 
     int rate() {
-        return givenRate != null ? givenRate : tables ? 50 : 250;
+        return givenRate != null ? givenRate : tables ? 30 : 250;
     }
 
     /** Beside the demo's own. */

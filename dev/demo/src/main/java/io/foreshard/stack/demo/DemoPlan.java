@@ -31,6 +31,10 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
     /** A move waits for distant answers most of its time, and a compressed day needs many moves per second. */
     private static final int EXECUTOR_CONCURRENCY = 64;
 
+    /** Loading classes is most of what a start costs, and the tests run the same classes with verification. */
+    private static final List<String> JVM_OPTIONS =
+            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
+
     private static final Duration ASSUMED_ROUND_TRIP = Duration.ofMillis(100);
 
     private static final List<Region> REGIONS = Stream.of(
@@ -56,12 +60,19 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.roundTrips = RegionDistances.between(regions, options.roundTrips.given(), DemoPlan::assumed);
             stack.store = options.store;
             stack.flink = options.flink;
+            stack.executors = 1;
+            stack.jvmOptions = JVM_OPTIONS;
             stack.timeScale = new TimeScale(Instant.now(), EVENT_ORIGIN, factor);
             stack.settings.putAll(settings(options, policy, factor));
             stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
             stack.settings.putAll(options.settings);
         });
-        return new DemoPlan(options.tables ? workload.ofCustomers(Shop.ITEM) : workload, factor, stackOptions);
+        return new DemoPlan(options.tables ? workload.withItems(DemoPlan::inShop) : workload, factor, stackOptions);
+    }
+
+    /** The last item of a generated session is the wishlist, which makes a sixth of the pages. All others use the customer's rows. */
+    private static String inShop(String item) {
+        return item.equals(GeneratedWorkload.JOURNAL) ? Shop.WISHLIST : Shop.ITEM;
     }
 
     private static Workload generated(DemoOptions options) {

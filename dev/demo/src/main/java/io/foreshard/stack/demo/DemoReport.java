@@ -26,6 +26,9 @@ final class DemoReport {
 
     private String lines() {
         line("%s%n", result.summary());
+        if (result.tables() != null) {
+            line("These figures count the pages that use the shop's tables, and not its wishlists.");
+        }
         line("%-38s%10s%8s", "In the last half of the run", "waited", "moves");
         placement("Foreshard", result.foreshard());
         placement("data stays put", result.firstRegion());
@@ -34,6 +37,7 @@ final class DemoReport {
         placement("optimum, which knows the future", result.optimum());
         line("");
         moves();
+        activity();
         DemoResult.Writes writes = result.writes();
         line(
                 "Of %d acknowledged writes, %d were lost and %d applied twice. Of %d items, %d had two owners.",
@@ -53,10 +57,6 @@ final class DemoReport {
         if (moves.failed() > 0) {
             line("%d moves failed and left their data where it was; the report has the causes.", moves.failed());
         }
-        DemoResult.Prefetch prefetch = result.prefetch();
-        if (prefetch.fetched() > 0) {
-            line("%d prefetched copies answered %d reads.", prefetch.fetched(), prefetch.hits());
-        }
         DemoResult.Tables tables = result.tables();
         if (tables != null) {
             line(
@@ -66,6 +66,16 @@ final class DemoReport {
                 line("%d pages failed.", tables.errors());
             }
         }
+    }
+
+    private void activity() {
+        DemoResult.Activity activity = result.activity();
+        line("%nOver the whole replay:");
+        line("  The analyzer published %d forecasts and %d anomalies.", activity.forecasts(), activity.anomalies());
+        line("  The migration engine completed %d moves.", activity.moves());
+        line(
+                "  The caching layer answered %d reads from %d prefetched copies.%n",
+                activity.prefetchedReads(), activity.prefetchedCopies());
     }
 
     private void placement(String name, Placement placement) {

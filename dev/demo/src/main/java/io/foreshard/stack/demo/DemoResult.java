@@ -26,6 +26,7 @@ record DemoResult(
         Writes writes,
         Owners owners,
         Prefetch prefetch,
+        Activity activity,
         Whole wholeRun,
         List<Compared> compared,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Tables tables,
@@ -81,6 +82,14 @@ record DemoResult(
      * @param pauseP95Ms how long writes of a customer waited for a migration
      */
     record Tables(long customersMoved, long purchases, long lost, long doubled, long errors, double pauseP95Ms) {}
+
+    /**
+     * What the three components did over the whole replay, for all items. What the analyzer published about the days before is left out.
+     *
+     * @param forecasts mobility scores, each with the forecasts of one item for all its regions
+     * @param prefetchedReads reads that a prefetched copy answered
+     */
+    record Activity(long forecasts, long anomalies, long moves, long prefetchedCopies, long prefetchedReads) {}
 
     /** Another policy's run of the same workload. */
     record Compared(String policy, Placement placement, Group treated, Migrations migrations, Whole wholeRun) {}

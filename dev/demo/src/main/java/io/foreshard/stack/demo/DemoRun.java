@@ -1,21 +1,28 @@
 package io.foreshard.stack.demo;
 
+import static java.util.Objects.requireNonNull;
+
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
+import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Resources;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.StackException;
+import io.foreshard.stack.Tasks;
 import io.foreshard.stack.demo.DemoResult.Owners;
 import io.foreshard.stack.demo.DemoResult.Writes;
 import io.foreshard.stack.shop.Shop;
+import io.foreshard.stack.shop.ShopCustomer;
 import io.foreshard.whatif.Access;
 import java.io.PrintStream;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +42,8 @@ final class DemoRun {
 
     private static final Duration LOADING = Duration.ofSeconds(3);
 
-    /** The shop signs its customers up at about this interval while its JVMs are still cold. */
-    private static final Duration SIGN_UP = Duration.ofMillis(200);
+    /** The shop opens accounts and takes the first requests of its customers at about this interval while its JVMs are still cold. */
+    private static final Duration NEW_ACCOUNT = Duration.ofMillis(150);
 
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final long PROGRESS_SECONDS = 30;
@@ -50,13 +57,16 @@ final class DemoRun {
     private final ItemId example;
     private final Failures failures = new Failures();
 
+    /** What reading back has found: for the items whose placements are compared, for the shop's wishlists, and for the owners of both. */
+    private record Checks(Writes writes, Writes wishlists, Owners owners) {}
+
     DemoRun(DemoPlan plan, DemoOptions options, LocalStack stack) {
         this.plan = plan;
         this.options = options;
         this.stack = stack;
         this.configuration = stack.configuration();
         this.treated = Predicate.not(configuration.controlGroup()::contains);
-        this.example = plan.workload().mostMobileItem(treated);
+        this.example = plan.workload().mostMobileItem(item -> treated.test(item.customerId()) && isCompared(item));
     }
 
     /** @param compared what other policies brought on the same workload */
@@ -70,48 +80,80 @@ final class DemoRun {
             Instant start = start();
             teach(open.add(new AccessHistory(configuration)), start);
             if (shop.isPresent()) {
-                out.println("Signing customers up");
-                shop.get().signUp(plan.workload());
+                out.println("Opening the customers' accounts");
+                shop.get().openAccounts(plan.workload());
             }
             out.println("Loading " + plan.workload().items().size() + " items");
             replayer.load(plan.workload());
+            out.println("Warming up");
+            replayer.warmUp(plan.workload());
             TimeUnit.MILLISECONDS.sleep(Duration.between(Instant.now(), start).toMillis());
             List<Observation> observations = replay(replayer, collector, start);
             long end = timeScale.toEventTime(Instant.now()).toEpochMilli();
             Thread.sleep(SETTLE.toMillis());
             out.println("Reading back every acknowledged write");
-            Writes writes = replayer.verify(configuration.regions().get(0));
+            Region reader = configuration.regions().get(0);
+            Writes writes = replayer.verify(reader, this::isCompared);
+            Writes wishlists = replayer.verify(reader, Predicate.not(this::isCompared));
             Owners owners = OwnerAudit.check(configuration, replayer.written());
             long from = timeScale.toEventTime(start).toEpochMilli();
             List<ServedAccess> served = collector.served(from, end);
             DemoEvidence evidence = new DemoEvidence(
                     options.seed, from, end, served, observations, collector.moves(), prefetches.samples());
-            return result(evidence, writes, owners, compared);
+            return result(evidence, collector.activity(evidence), new Checks(writes, wishlists, owners), compared);
         }
     }
 
+    /** In the shop, placements are compared by the customers' rows: a page that uses them takes several round trips, and a wishlist one at most. */
+    private boolean isCompared(ItemId item) {
+        return !options.tables || item.itemId().equals(Shop.ITEM);
+    }
+
+    /** A sign-up mostly waits for other regions, so the customers get their homes while the shop starts, and before the replay's start is fixed. */
     private ShopPages startShop(Resources open) throws InterruptedException {
         Shop shop = Shop.open(stack);
+        Map<Region, ForeshardDataSource> rows = new HashMap<>();
+        configuration.regions().forEach(region -> rows.put(region, open.add(shop.dataSource(region))));
+        Tasks signUps = open.add(new Tasks("sign-up", ShopPages.SIGN_UPS_AT_ONCE));
+        out.println("Starting the shop, and signing customers up");
+        plan.workload()
+                .firstRegions()
+                .forEach((customer, region) -> signUps.start(() -> signUp(requireNonNull(rows.get(region)), customer)));
+        Map<Region, Integer> ports = shop.start();
+        signUps.awaitAll(ShopPages.SIGN_UP_TIMEOUT);
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         Region first = configuration.regions().get(0);
-        return new ShopPages(http, shop.start(), open.add(shop.dataSource(first)), failures);
+        return new ShopPages(http, ports, sidecars(), requireNonNull(rows.get(first)), failures);
+    }
+
+    private static void signUp(ForeshardDataSource rows, String customer) {
+        ShopCustomer newcomer = new ShopCustomer(customer, rows);
+        for (int attempt = 1; !newcomer.signUp(); attempt++) {
+            if (attempt == ShopPages.SIGN_UP_ATTEMPTS) {
+                throw new StackException("customer " + customer + " could not sign up: " + newcomer.failure());
+            }
+        }
+    }
+
+    private Map<Region, Integer> sidecars() {
+        return configuration.regions().stream().collect(Collectors.toMap(region -> region, stack::sidecarPort));
     }
 
     private Supplier<Client> clients(Optional<ShopPages> shop) {
         if (shop.isPresent()) {
             return shop::get;
         }
-        Map<Region, Integer> sidecars =
-                configuration.regions().stream().collect(Collectors.toMap(region -> region, stack::sidecarPort));
+        Map<Region, Integer> sidecars = sidecars();
         return () -> new SidecarConnections(sidecars, failures);
     }
 
     /** Returns when the replay begins: at the first full hour of event time by which the customers will have been created and the history learned. */
     private Instant start() {
         int customers = plan.workload().firstRegions().size();
-        Duration creating =
-                options.tables ? SIGN_UP.multipliedBy(customers) : Duration.ofSeconds(customers / Replayer.WORKERS + 3);
+        Duration creating = options.tables
+                ? NEW_ACCOUNT.multipliedBy(customers)
+                : Duration.ofSeconds(customers / Replayer.WORKERS + 3);
         Instant ready = Instant.now().plus(creating).plus(plan.workload().past().isEmpty() ? LOADING : LEARNING);
         TimeScale timeScale = configuration.timeScale();
         Instant eventTime = timeScale.toEventTime(ready);
@@ -150,7 +192,9 @@ final class DemoRun {
         }
     }
 
-    private DemoResult result(DemoEvidence evidence, Writes writes, Owners owners, List<DemoResult.Compared> compared) {
+    private DemoResult result(
+            DemoEvidence all, DemoResult.Activity activity, Checks checks, List<DemoResult.Compared> compared) {
+        DemoEvidence evidence = options.tables ? all.ofTables(Shop.ITEM) : all;
         DemoAnalysis analysis = new DemoAnalysis(evidence, configuration.controlGroup());
         Placements placements = new Placements(evidence, Placements.Rules.of(configuration, !options.tables), treated);
         return new DemoResult(
@@ -165,12 +209,13 @@ final class DemoRun {
                 analysis.treated(),
                 analysis.control(),
                 analysis.migrations(),
-                writes,
-                owners,
-                evidence.latePrefetches(),
+                checks.writes().plus(checks.wishlists()),
+                checks.owners(),
+                all.latePrefetches(),
+                activity,
                 analysis.whole(),
                 compared,
-                options.tables ? analysis.tables(writes, failures.sum()) : null,
+                options.tables ? analysis.tables(checks.writes(), failures.sum()) : null,
                 analysis.timeline(),
                 placements.load(),
                 placements.story(example));

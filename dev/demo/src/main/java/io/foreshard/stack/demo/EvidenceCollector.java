@@ -5,12 +5,16 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ServedBy;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.stack.TopicTail;
+import io.foreshard.stack.demo.DemoResult.Activity;
+import io.foreshard.stack.demo.DemoResult.Prefetch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 
 /**
- * Follows what the system under test publishes: accesses as the sidecars logged them, and what became of each migration.
+ * Follows what the system under test publishes: accesses as the sidecars logged them, the analyzer's forecasts and anomalies, and what became of each migration.
  * Thread-safe.
  */
 final class EvidenceCollector implements AutoCloseable {
@@ -33,6 +39,11 @@ final class EvidenceCollector implements AutoCloseable {
     private final Map<String, MoveObserved> moves = new HashMap<>();
     private final Map<String, Long> decisionMillis = new HashMap<>();
     private final Set<String> seenEvents = new HashSet<>();
+
+    /** Event times by the records' ids, so that a record which is published again counts once. */
+    private final Map<String, Long> forecasts = new ConcurrentHashMap<>();
+
+    private final Map<String, Long> anomalies = new ConcurrentHashMap<>();
     private final List<TopicTail<?>> tails = new ArrayList<>();
 
     EvidenceCollector(ForeshardConfiguration configuration) {
@@ -40,6 +51,16 @@ final class EvidenceCollector implements AutoCloseable {
         tails.add(new TopicTail<>(configuration, Topic.ACCESS_LOGS, AccessEvent.class, this::onAccess));
         tails.add(new TopicTail<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class, this::onMigration));
         tails.add(new TopicTail<>(configuration, Topic.MIGRATION_REQUESTS, MigrationRequest.class, this::onRequest));
+        tails.add(new TopicTail<>(
+                configuration,
+                Topic.MOBILITY_SCORES,
+                MobilityScore.class,
+                score -> forecasts.put(score.getId(), score.getWindowEnd())));
+        tails.add(new TopicTail<>(
+                configuration,
+                Topic.ACCESS_ANOMALIES,
+                AccessAnomaly.class,
+                anomaly -> anomalies.put(anomaly.getId(), anomaly.getTimestamp())));
     }
 
     private synchronized void onAccess(AccessEvent event) {
@@ -81,6 +102,21 @@ final class EvidenceCollector implements AutoCloseable {
         return served.stream()
                 .filter(access -> access.eventMillis() >= fromMillis && access.eventMillis() <= toMillis)
                 .toList();
+    }
+
+    /** Counts what the three components did during the replay, for all items. */
+    Activity activity(DemoEvidence evidence) {
+        LongPredicate during = millis -> millis >= evidence.startMillis() && millis <= evidence.endMillis();
+        Prefetch prefetch = evidence.prefetched(evidence.startMillis(), Long.MAX_VALUE);
+        return new Activity(
+                forecasts.values().stream().filter(during::test).count(),
+                anomalies.values().stream().filter(during::test).count(),
+                evidence.committed().stream()
+                        .mapToLong(MoveObserved::committedEventMillis)
+                        .filter(during)
+                        .count(),
+                prefetch.fetched(),
+                prefetch.hits());
     }
 
     synchronized List<MoveObserved> moves() {

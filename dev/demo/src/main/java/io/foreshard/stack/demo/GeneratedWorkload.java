@@ -23,7 +23,8 @@ import java.util.SplittableRandom;
  */
 public final class GeneratedWorkload {
 
-    static final List<String> ITEMS = List.of("profile", "cart", "journal");
+    static final String JOURNAL = "journal";
+    static final List<String> ITEMS = List.of("profile", "cart", JOURNAL);
 
     private static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long DAY = 24 * HOUR;

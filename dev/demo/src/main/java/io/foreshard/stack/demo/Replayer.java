@@ -24,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -58,9 +59,19 @@ final class Replayer implements AutoCloseable {
 
     /** Writes every item once, from the region of its first access. A customer's earliest item goes first, so Foreshard creates the customer there. */
     void load(Workload workload) throws InterruptedException {
+        byCustomer("a worker of the replay", firstAccesses(workload), Access::item, this::write);
+    }
+
+    /** Reads every item once, from the region of its first access, so that the replay does not begin with code that has never run. */
+    void warmUp(Workload workload) throws InterruptedException {
+        Step<Access, Boolean> read = (client, access) -> client.read(access.region(), access.item());
+        byCustomer("warming up", firstAccesses(workload), Access::item, read);
+    }
+
+    private static Collection<Access> firstAccesses(Workload workload) {
         Map<ItemId, Access> first = new LinkedHashMap<>();
         workload.accesses().forEach(access -> first.putIfAbsent(access.item(), access));
-        byCustomer("a worker of the replay", first.values(), Access::item, this::write);
+        return first.values();
     }
 
     /**
@@ -106,10 +117,10 @@ final class Replayer implements AutoCloseable {
         return ledgers.computeIfAbsent(item, unwritten -> new ItemLedger(WriteKind.of(item)));
     }
 
-    /** Reads every written item back, strictly, and holds it against the ledger. */
-    Writes verify(Region from) throws InterruptedException {
+    /** Reads these of the written items back, strictly, and holds them against the ledger. */
+    Writes verify(Region from, Predicate<ItemId> items) throws InterruptedException {
         Step<ItemId, Writes> check = (client, item) -> ledger(item).check(client.readBack(from, item));
-        return byCustomer("reading back", written(), item -> item, check).stream()
+        return byCustomer("reading back", written().stream().filter(items).toList(), item -> item, check).stream()
                 .reduce(new Writes(0, 0, 0, 0), Writes::plus);
     }
 

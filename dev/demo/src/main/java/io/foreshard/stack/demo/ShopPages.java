@@ -5,6 +5,7 @@ import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.stack.StackException;
 import io.foreshard.stack.Tasks;
+import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.shop.ShopCustomer;
 import java.io.IOException;
 import java.net.URI;
@@ -15,43 +16,50 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A browser at the shop's pages: each access is a page, each write a purchase. Thread-safe.
+ * A browser at the shop's pages: each access is a page, each write a purchase or an entry in the wishlist. Thread-safe.
  *
  * @param ports of the shop's instances
+ * @param sidecars their ports, to check the wishlists past the application
  * @param rows to check what is stored, past the application
  */
-record ShopPages(HttpClient http, Map<Region, Integer> ports, ForeshardDataSource rows, Failures failures)
+record ShopPages(
+        HttpClient http,
+        Map<Region, Integer> ports,
+        Map<Region, Integer> sidecars,
+        ForeshardDataSource rows,
+        Failures failures)
         implements Client {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration SIGN_UP_TIMEOUT = Duration.ofMinutes(10);
-    private static final int SIGN_UPS_AT_ONCE = 32;
-    private static final int SIGN_UP_ATTEMPTS = 5;
+    static final Duration SIGN_UP_TIMEOUT = Duration.ofMinutes(10);
+    static final int SIGN_UPS_AT_ONCE = 32;
+    static final int SIGN_UP_ATTEMPTS = 5;
     private static final int CENTS = 1_000;
 
     private static final String ORDER =
             "{\"id\":\"%s\",\"lines\":[{\"article\":\"pen\",\"cents\":250},{\"article\":\"paper\",\"cents\":750}]}";
 
-    /** Signs each customer up at the shop's instance in the region of the customer's first access. */
-    void signUp(Workload workload) throws InterruptedException {
-        Map<ItemId, Region> first = new LinkedHashMap<>();
-        workload.accesses().forEach(access -> first.putIfAbsent(access.item(), access.region()));
+    /** Opens each customer's account and chooses a language, at the shop's instance in the region of the customer's first access. */
+    void openAccounts(Workload workload) throws InterruptedException {
         try (Tasks browsers = new Tasks("sign-up", SIGN_UPS_AT_ONCE)) {
-            first.forEach((item, region) -> browsers.start(() -> signUp(region, item)));
+            workload.firstRegions()
+                    .forEach((customer, region) -> browsers.start(() -> {
+                        put(region, Shop.item(customer), "");
+                        put(region, Shop.item(customer), "/language/en");
+                    }));
             browsers.awaitAll(SIGN_UP_TIMEOUT);
         }
     }
 
-    private void signUp(Region region, ItemId item) {
+    private void put(Region region, ItemId item, String page) {
         HttpRequest request =
-                request(region, item, "").PUT(BodyPublishers.noBody()).build();
-        ShopPages uncounted = new ShopPages(http, ports, rows, new Failures());
+                request(region, item, page).PUT(BodyPublishers.noBody()).build();
+        ShopPages uncounted = new ShopPages(http, ports, sidecars, rows, new Failures());
         for (int attempt = 1; !uncounted.isAnswered(request); attempt++) {
             if (attempt == SIGN_UP_ATTEMPTS) {
                 throw new StackException("customer " + item.customerId() + " could not sign up in " + region + ": "
@@ -62,15 +70,25 @@ record ShopPages(HttpClient http, Map<Region, Integer> ports, ForeshardDataSourc
 
     @Override
     public boolean read(Region region, ItemId item) {
-        return isAnswered(request(region, item, "").GET().build());
+        return isAnswered(
+                request(region, item, isWishlist(item) ? "/wishlist" : "").GET().build());
     }
 
     @Override
     public boolean write(Region region, ItemId item, WriteKind kind, String value) {
+        if (isWishlist(item)) {
+            return isAnswered(request(region, item, "/wishlist/" + value)
+                    .POST(BodyPublishers.noBody())
+                    .build());
+        }
         return isAnswered(request(region, item, "/orders")
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(ORDER.formatted(value)))
                 .build());
+    }
+
+    private static boolean isWishlist(ItemId item) {
+        return item.itemId().equals(Shop.WISHLIST);
     }
 
     private HttpRequest.Builder request(Region region, ItemId item, String page) {
@@ -99,6 +117,11 @@ record ShopPages(HttpClient http, Map<Region, Integer> ports, ForeshardDataSourc
 
     @Override
     public Optional<String> readBack(Region region, ItemId item) {
+        if (isWishlist(item)) {
+            try (Client redis = new SidecarConnections(sidecars, failures)) {
+                return redis.readBack(region, item);
+            }
+        }
         return Optional.of(new ShopCustomer(item.customerId(), rows).books(CENTS));
     }
 }

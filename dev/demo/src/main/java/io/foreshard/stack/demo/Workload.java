@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +25,9 @@ public record Workload(String description, Duration span, List<Access> past, Lis
 
     private static final int VISIT_ACCESSES = 4;
 
+    /** A burst that alternates with the accesses from home is no series of visits. */
+    private static final Duration MIN_VISIT = Duration.ofHours(1);
+
     public Workload {
         past = inOrder(past);
         accesses = inOrder(accesses);
@@ -35,16 +39,18 @@ public record Workload(String description, Duration span, List<Access> past, Lis
                 .toList();
     }
 
-    /** The same accesses, all of them to one item of each customer. */
-    Workload ofCustomers(String item) {
+    /** Returns the same accesses, each to the item of its customer that the function names in place of its own. */
+    Workload withItems(UnaryOperator<String> item) {
         return new Workload(description, span, of(past, item), of(accesses, item));
     }
 
-    private static List<Access> of(List<Access> accesses, String item) {
+    private static List<Access> of(List<Access> accesses, UnaryOperator<String> item) {
         return accesses.stream()
                 .map(access -> new Access(
                         access.timestampMillis(),
-                        new ItemId(access.item().customerId(), item),
+                        new ItemId(
+                                access.item().customerId(),
+                                item.apply(access.item().itemId())),
                         access.region(),
                         access.isWrite()))
                 .toList();
@@ -59,14 +65,14 @@ public record Workload(String description, Duration span, List<Access> past, Lis
     }
 
     /**
-     * Chooses the item whose story the demo shows: the one with the most visits, a visit being a run of at least {@value #VISIT_ACCESSES} accesses. The choice
+     * Chooses the item whose story the demo shows: the one with the most visits, a visit being a run of at least {@value #VISIT_ACCESSES} accesses over an hour or more. The choice
      * depends on the workload alone, and not on how well the item is served.
      */
-    ItemId mostMobileItem(Predicate<String> customers) {
+    ItemId mostMobileItem(Predicate<ItemId> eligible) {
         Map<ItemId, List<Access>> byItem =
                 accesses.stream().collect(Collectors.groupingBy(Access::item, TreeMap::new, Collectors.toList()));
         Comparator<Map.Entry<ItemId, List<Access>>> eligibleFirst =
-                Comparator.comparing(item -> customers.test(item.getKey().customerId()));
+                Comparator.comparing(item -> eligible.test(item.getKey()));
         return byItem.entrySet().stream()
                 .max(eligibleFirst.thenComparingInt(item -> visits(item.getValue())))
                 .orElseThrow()
@@ -75,14 +81,15 @@ public record Workload(String description, Duration span, List<Access> past, Lis
 
     private static int visits(List<Access> accesses) {
         int visits = 0;
-        int length = 0;
-        for (int index = 0; index < accesses.size(); index++) {
-            boolean continues = index > 0
-                    && accesses.get(index)
-                            .region()
-                            .equals(accesses.get(index - 1).region());
-            length = continues ? length + 1 : 1;
-            visits += length == VISIT_ACCESSES ? 1 : 0;
+        int first = 0;
+        for (int next = 1; next <= accesses.size(); next++) {
+            if (next == accesses.size()
+                    || !accesses.get(next).region().equals(accesses.get(first).region())) {
+                long millis = accesses.get(next - 1).timestampMillis()
+                        - accesses.get(first).timestampMillis();
+                visits += next - first >= VISIT_ACCESSES && millis >= MIN_VISIT.toMillis() ? 1 : 0;
+                first = next;
+            }
         }
         return visits;
     }

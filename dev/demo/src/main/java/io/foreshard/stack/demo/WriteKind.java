@@ -20,7 +20,8 @@ enum WriteKind {
     /** Of items that a trace names as it likes. */
     private static final List<WriteKind> VALUES = List.of(SET, INCR, APPEND);
 
-    private static final Map<String, WriteKind> BY_ITEM = Map.of("cart", INCR, "journal", APPEND, Shop.ITEM, ORDER);
+    private static final Map<String, WriteKind> BY_ITEM =
+            Map.of("cart", INCR, "journal", APPEND, Shop.ITEM, ORDER, Shop.WISHLIST, APPEND);
 
     static WriteKind of(ItemId item) {
         WriteKind named = BY_ITEM.get(item.itemId());

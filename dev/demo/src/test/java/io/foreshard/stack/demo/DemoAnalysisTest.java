@@ -98,6 +98,7 @@ class DemoAnalysisTest {
                 new Writes(10, 0, 0, 0),
                 new Owners(5, 0),
                 new DemoResult.Prefetch(3, 2, 1, 0),
+                new DemoResult.Activity(40, 7, 6, 5, 4),
                 analysis.whole(),
                 List.of(new DemoResult.Compared(
                         "follow-last",
@@ -136,6 +137,18 @@ class DemoAnalysisTest {
         }
         assertTrue(DemoReport.terminal(result).contains("Of 10 acknowledged writes, 0 were lost"));
         assertTrue(DemoReport.terminal(result).contains("follow-last"));
+        assertTrue(DemoReport.terminal(result).contains("40 forecasts and 7 anomalies"));
+        assertTrue(DemoReport.terminal(result).contains("4 reads from 5 prefetched copies"));
+    }
+
+    @Test
+    void theEvidenceOfTablesLeavesOtherItemsAndPrefetchesOut() {
+        NavigableMap<Long, Prefetch> prefetches = new TreeMap<>(Map.of(90_000L, new Prefetch(5, 4, 2, 1)));
+        DemoEvidence all = new DemoEvidence(1, 0, 100_000, served, seen, List.of(move("COOLDOWN", "", 10)), prefetches);
+        assertEquals(new DemoEvidence(1, 0, 100_000, served, seen, all.moves(), new TreeMap<>()), all.ofTables("i"));
+        assertEquals(
+                new DemoEvidence(1, 0, 100_000, List.of(), List.of(), List.of(), new TreeMap<>()),
+                all.ofTables("other"));
     }
 
     private DemoAnalysis analysis(List<MoveObserved> moves) {

@@ -35,7 +35,11 @@ class ShopDemoIT {
                         "--run-folder=" + folder.resolve("run"),
                         "--json=" + json);
         assertEquals(0, code);
-        JsonNode tables = new ObjectMapper().readTree(json.toFile()).path("tables");
+        JsonNode result = new ObjectMapper().readTree(json.toFile());
+        JsonNode activity = result.required("activity");
+        assertTrue(activity.required("forecasts").asLong() > 0, activity::toString);
+        assertTrue(activity.required("prefetched_reads").asLong() > 0, activity::toString);
+        JsonNode tables = result.required("tables");
         assertTrue(tables.required("customers_moved").asLong() > 0, tables::toString);
         assertTrue(tables.required("purchases").asLong() > 100, tables::toString);
         assertEquals(

@@ -37,6 +37,14 @@ class WorkloadTest {
     }
 
     @Test
+    void theStoryIsThatOfARegularVisitorAndNotOfABurst() {
+        Workload workload =
+                GeneratedWorkload.generate(REGIONS, 100, 7, 2, 2_250, 1).withItems(item -> "shop");
+        String customer = workload.mostMobileItem(item -> true).customerId();
+        assertTrue(customer.startsWith("shift-") || customer.startsWith("commuter-"), customer);
+    }
+
+    @Test
     void theGeneratedLoadIsAboutWhatWasAskedFor() {
         Workload workload = GeneratedWorkload.generate(REGIONS, 400, 0, 6, 9_000, 1);
         assertEquals(54_000, workload.accesses().size(), 54_000 * 0.1);
