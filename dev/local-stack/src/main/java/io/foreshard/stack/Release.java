@@ -66,8 +66,8 @@ public record Release(Path project, String command) {
         if (equals(CURRENT)) {
             return JavaProgram.classPath();
         }
-        // Release a7bbff4 has its command line in the executor's module.
-        return Stream.of("migration-executor", "cache-sidecar", "command-line")
+        // Release 0.1 has its command line in the executor's module, and 0.2 has it outside the folder clients.
+        return Stream.of("migration-executor", "cache-sidecar", "command-line", "clients/command-line")
                 .map(project::resolve)
                 .filter(module -> !module.endsWith("command-line") || Files.isDirectory(module))
                 .map(Release::classPathOf)

@@ -1,16 +1,27 @@
 package io.foreshard.stack.upgrade;
 
-import java.util.Locale;
+import java.util.Arrays;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
-/** The releases that an upgrade can start from. */
+/** The releases that an upgrade can start from. {@code docs/compatibility.md} lists them with their commits. */
 enum EarlierRelease {
-    A7BBFF4(false),
-    C5D631FC(true);
+    V0_1("0.1", "a7bbff4", false),
+    V0_2("0.2", "c5d631fc", true),
+    V0_3("0.3", "1e61c825", true);
 
+    private final String number;
+    private final String commit;
     private final boolean tablesAndPolicies;
 
-    EarlierRelease(boolean tablesAndPolicies) {
+    EarlierRelease(String number, String commit, boolean tablesAndPolicies) {
+        this.number = number;
+        this.commit = commit;
         this.tablesAndPolicies = tablesAndPolicies;
+    }
+
+    static EarlierRelease latest() {
+        return values()[values().length - 1];
     }
 
     /** Returns whether the release moves table groups and enforces placement policies. */
@@ -18,9 +29,22 @@ enum EarlierRelease {
         return tablesAndPolicies;
     }
 
-    /** Returns the commit, which is also the release's name on the command line. */
+    /** Returns the release's number. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return number;
+    }
+
+    /** Finds a release by its number or its commit. */
+    static final class Converter implements ITypeConverter<EarlierRelease> {
+
+        @Override
+        public EarlierRelease convert(String name) {
+            return Arrays.stream(values())
+                    .filter(release -> release.number.equals(name) || release.commit.equalsIgnoreCase(name))
+                    .findAny()
+                    .orElseThrow(() ->
+                            new TypeConversionException("expected one of the releases " + Arrays.toString(values())));
+        }
     }
 }

@@ -27,7 +27,7 @@ final class TablesAndPolicy implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Release c5d631fc waits only 3 s for a connection, which a cold JVM on a busy machine can miss. */
+    /** Release 0.2 waits only 3 s for a connection, which a cold JVM on a busy machine can miss. */
     private static final int INSTALL_ATTEMPTS = 3;
 
     private final LocalStack stack;

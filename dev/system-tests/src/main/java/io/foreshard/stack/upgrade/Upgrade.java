@@ -45,9 +45,10 @@ public final class Upgrade implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "RELEASE",
+            converter = EarlierRelease.Converter.class,
             description =
-                    "The earlier release: a7bbff4, or c5d631fc with a table group and a policy (default: c5d631fc)")
-    private EarlierRelease from = EarlierRelease.C5D631FC;
+                    "The number or the commit of the earlier release: ${COMPLETION-CANDIDATES}; from 0.2 on with a table group and a policy (default: ${DEFAULT-VALUE})")
+    private EarlierRelease from = EarlierRelease.latest();
 
     @Option(
             names = "--released",
