@@ -35,7 +35,12 @@ public final class JobCluster implements AutoCloseable {
 
     /** Starts it with its checkpoints in a folder. */
     public static JobCluster start(Path folder) throws Exception {
-        Configuration flink = new Configuration();
+        return start(folder, new Configuration());
+    }
+
+    /** The same with further settings of Flink. */
+    public static JobCluster start(Path folder, Configuration settings) throws Exception {
+        Configuration flink = new Configuration(settings);
         flink.setString("rest.address", "127.0.0.1");
         flink.setString("rest.bind-address", "127.0.0.1");
         flink.setString("rest.bind-port", "0");

@@ -20,12 +20,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.testutils.InMemoryReporter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,8 +48,10 @@ class ReleasedSavepointsIT {
 
     private static KafkaServer kafka;
     private static JobCluster flink;
-    private static Deployment a7bbff4;
-    private static Deployment c5d631fc;
+    private static Deployment release01;
+    private static Deployment release02;
+    private static Deployment release03;
+    private static InMemoryReporter reporter;
 
     /** What a job needs to continue as it ran in one release. The savepoints name the topics with their prefix. */
     private record Deployment(Path savepoints, List<String> regions, TestTopics topics) {
@@ -61,23 +67,26 @@ class ReleasedSavepointsIT {
     @BeforeAll
     static void start() throws Exception {
         kafka = KafkaServer.start(folder.resolve("kafka"));
-        flink = JobCluster.start(folder.resolve("checkpoints"));
-        a7bbff4 = Deployment.of("a7bbff4", "", "us-east", "eu-west", "ap-northeast");
-        c5d631fc = Deployment.of("c5d631fc", "rel2.", "us-east", "eu-west");
+        reporter = InMemoryReporter.create();
+        flink = JobCluster.start(folder.resolve("checkpoints"), reporter.addToConfiguration(new Configuration()));
+        release01 = Deployment.of("0.1", "", "us-east", "eu-west", "ap-northeast");
+        release02 = Deployment.of("0.2", "rel2.", "us-east", "eu-west");
+        release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
     }
 
     @AfterAll
     static void stop() throws Exception {
-        a7bbff4.topics().close();
-        c5d631fc.topics().close();
+        release01.topics().close();
+        release02.topics().close();
+        release03.topics().close();
         flink.close();
         kafka.close();
     }
 
     /** The item had moved at epoch 81, after 15 accesses from another region within 28 seconds. */
     @Test
-    void theAnalyzerOfReleaseA7bbff4KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
-        AccessRun run = runAfterAccess(a7bbff4, new ItemId("rel-06", "profile"), "us-east");
+    void theAnalyzerOfRelease01KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
+        AccessRun run = runAfterAccess(release01, new ItemId("rel-06", "profile"), "us-east");
         assertEquals("eu-west-1", run.getHomePartition());
         assertEquals(81, run.getHomeEpoch());
         assertEquals(new PreviousRun("eu-west", 1797872321200L, 1797872349200L, 15L), run.getPrevious());
@@ -85,17 +94,26 @@ class ReleasedSavepointsIT {
 
     /** The item is a customer of a table group, who had three accesses from us-east. */
     @Test
-    void theAnalyzerOfReleaseC5d631fcKnowsTheItemsHomeAndItsPreviousRun() throws Exception {
-        AccessRun run = runAfterAccess(c5d631fc, new ItemId("41", "shop"), "eu-west");
+    void theAnalyzerOfRelease02KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
+        AccessRun run = runAfterAccess(release02, new ItemId("41", "shop"), "eu-west");
         assertEquals("us-east-1", run.getHomePartition());
         assertEquals(3, run.getHomeEpoch());
         assertEquals(new PreviousRun("us-east", 1798267309349L, 1798267311097L, 3L), run.getPrevious());
     }
 
+    /** The same customer of a table group, with three other accesses. */
+    @Test
+    void theAnalyzerOfRelease03KnowsTheItemsHomeAndItsPreviousRun() throws Exception {
+        AccessRun run = runAfterAccess(release03, new ItemId("41", "shop"), "eu-west");
+        assertEquals("us-east-1", run.getHomePartition());
+        assertEquals(3, run.getHomeEpoch());
+        assertEquals(new PreviousRun("us-east", 1798378665323L, 1798378665583L, 3L), run.getPrevious());
+    }
+
     /** The item had been at its first home since its first access, at 1797872043206. */
     @Test
-    void thePlannerOfReleaseA7bbff4KnowsWhatTheItemsStayHasBrought() throws Exception {
-        LedgerEntry stay = stayAfterMove(a7bbff4, new ItemId("rel-02", "stats"), "ap-northeast");
+    void thePlannerOfRelease01KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release01, new ItemId("rel-02", "stats"), "ap-northeast");
         assertEquals("s:rel-02:stats:1797872043206", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
@@ -104,12 +122,53 @@ class ReleasedSavepointsIT {
 
     /** The item had one access, at 1798267387811. */
     @Test
-    void thePlannerOfReleaseC5d631fcKnowsWhatTheItemsStayHasBrought() throws Exception {
-        LedgerEntry stay = stayAfterMove(c5d631fc, new ItemId("us-1", "profile"), "eu-west");
+    void thePlannerOfRelease02KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release02, new ItemId("us-1", "profile"), "eu-west");
         assertEquals("s:us-1:profile:1798267387811", stay.getId());
         assertEquals(LedgerKind.STAY, stay.getKind());
         assertEquals("us-east", stay.getRegion());
         assertEquals(1, stay.getAccesses());
+    }
+
+    /** The item had one access, at 1798378592815. */
+    @Test
+    void thePlannerOfRelease03KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release03, new ItemId("us-1", "profile"), "eu-west");
+        assertEquals("s:us-1:profile:1798378592815", stay.getId());
+        assertEquals(LedgerKind.STAY, stay.getKind());
+        assertEquals("us-east", stay.getRegion());
+        assertEquals(1, stay.getAccesses());
+    }
+
+    /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
+    @Test
+    void theRunningJobsReportEveryReleasedMetric() throws Exception {
+        Set<String> missing = new TreeSet<>();
+        for (String release : List.of("0.1", "0.2", "0.3")) {
+            missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
+        }
+        assertFalse(missing.isEmpty());
+        try (TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "metrics.")) {
+            // The counter of rejected records appears with the first of them.
+            topics.write(Topic.ACCESS_LOGS, "nobody", new byte[] {1, 2, 3});
+            String file = configure(new Deployment(folder, List.of("us-east", "eu-west"), topics));
+            List<JobID> jobs = List.of(
+                    flink.submit(AccessPatternAnalyzer.class, "--config", file),
+                    flink.submit(MigrationPlanner.class, "--config", file));
+            try {
+                Eventually.holds(
+                        SOON,
+                        () -> {
+                            reporter.getMetricsByGroup().values().forEach(group -> missing.removeAll(group.keySet()));
+                            return missing.isEmpty();
+                        },
+                        () -> "the released metrics " + missing);
+            } finally {
+                for (JobID job : jobs) {
+                    flink.cancel(job);
+                }
+            }
+        }
     }
 
     /** Restores the analyzer, accesses an item from a region, and returns the run that this access begins. */
@@ -164,6 +223,14 @@ class ReleasedSavepointsIT {
     }
 
     private static JobID submit(Deployment deployment, Class<?> job) throws Exception {
+        try (Stream<Path> savepoints = Files.list(deployment.savepoints().resolve(job.getSimpleName()))) {
+            String savepoint = savepoints.findFirst().orElseThrow().toUri().toString();
+            return flink.submit(savepoint, job, "--config", configure(deployment));
+        }
+    }
+
+    /** Writes the deployment's foreshard.yaml, and returns its path. */
+    private static String configure(Deployment deployment) throws Exception {
         ConfigurationDocument document = ConfigurationDocument.empty(folder);
         document.set("regions", deployment.regions());
         document.set(List.of("roundTrips", "us-east", "eu-west"), "76ms");
@@ -181,12 +248,9 @@ class ReleasedSavepointsIT {
             document.set(List.of("partitions", region + "-1", "port"), 1);
         }
         document.set("analyzer.stateTimeToLive", "3650d"); // the savepoints grow old
-        Path file = deployment.savepoints().resolve(job.getSimpleName() + ".yaml");
+        Path file = deployment.savepoints().resolve("foreshard.yaml");
         document.write(file);
-        try (Stream<Path> savepoints = Files.list(deployment.savepoints().resolve(job.getSimpleName()))) {
-            String savepoint = savepoints.findFirst().orElseThrow().toUri().toString();
-            return flink.submit(savepoint, job, "--config", file.toString());
-        }
+        return file.toString();
     }
 
     private static <T extends SpecificRecord> T await(TestTopics.Tail<T> tail, Predicate<T> wanted) throws Exception {

@@ -28,7 +28,7 @@ class ApiTest {
     private static final String API_MARK = "This package is API";
     private static final String INTERNAL_MARK = "This package is internal";
 
-    /** Release a7bbff4 has these members, so they stay although they name an internal type. Nothing is added here. */
+    /** Release 0.1 has these members, so they stay although they name an internal type. Nothing is added here. */
     private static final Set<String> RELEASED_WITH_INTERNAL_TYPES = Set.of(
             "io.foreshard.core.forecast.arima.ArimaModel#exactFilter",
             "io.foreshard.core.forecast.arima.ArimaModel#filter",

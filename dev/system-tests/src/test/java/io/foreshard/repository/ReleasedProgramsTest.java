@@ -18,10 +18,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that were written against release a7bbff4 still compile, and print what they print with that release. */
+/** Programs that were written against release 0.1 still compile, and print what they print with that release. */
 class ReleasedProgramsTest {
 
-    private static final Path SOURCES = Path.of("src/test/resources/released/a7bbff4/programs");
+    private static final Path SOURCES = Path.of("src/test/resources/released/0.1/programs");
     private static final String ACCESS = "Value[value={\"customerId\": \"%s\", \"itemId\": \"%s\", "
             + "\"timestamp\": 1767225600000, \"region\": \"eu-west\", \"operation\": \"READ\", \"bytes\": 0, "
             + "\"latencyMicros\": null, \"servedBy\": null}]";

@@ -69,7 +69,7 @@ final class Customer {
         private final ValueState<CustomerAgenda> agendas;
         private final MapState<String, TrackedItem> items;
 
-        /** As release a7bbff4 stored them; each is moved when it is needed. */
+        /** As release 0.1 stored them; each is moved when it is needed. */
         private final MapState<String, byte[]> packedItems;
 
         /**

@@ -35,14 +35,14 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
     }
 
     /**
-     * The timer's time is stored as its complement: release a7bbff4 stored it as it is, but its timers lie where a function cannot read them, so a
+     * The timer's time is stored as its complement: release 0.1 stored it as it is, but its timers lie where a function cannot read them, so a
      * customer of that release has none.
      */
     private record Codec() implements ValueCodec<CustomerAgenda> {
 
         private static final long serialVersionUID = -2064490552632926489L;
 
-        /** These flags share one byte. The releases a7bbff4 and c5d631fc know only the first. */
+        /** These flags share one byte. The releases 0.1 and 0.2 know only the first. */
         private static final int MAPPED = 1;
 
         private static final int DELAYED = 2;

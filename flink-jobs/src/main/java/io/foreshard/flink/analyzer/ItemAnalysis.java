@@ -166,7 +166,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     }
 
     /**
-     * Not every customer has a timer: those in a savepoint of release a7bbff4 have none that a function can read, and new parameters make items due before
+     * Not every customer has a timer: those in a savepoint of release 0.1 have none that a function can read, and new parameters make items due before
      * their customer's timer. So after a start all customers are visited at each window's end until each has one.
      */
     private void closeWindowsWithoutTimer(Context context, Collector<MobilityScore> out) throws Exception {

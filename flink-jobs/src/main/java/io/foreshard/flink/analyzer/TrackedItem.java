@@ -19,7 +19,7 @@ final class TrackedItem {
 
     private static final int VERSION = 2;
 
-    /** Of release a7bbff4, without accesses that wait. */
+    /** Of release 0.1, without accesses that wait. */
     private static final int WITHOUT_PENDING = 1;
 
     private static final int USUAL_BYTES = 256;

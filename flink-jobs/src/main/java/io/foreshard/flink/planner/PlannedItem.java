@@ -20,10 +20,10 @@ final class PlannedItem {
 
     private static final int VERSION = 4;
 
-    /** The version of release c5d631fc, which does not say when and by whom the item was moved. */
+    /** The version of release 0.2, which does not say when and by whom the item was moved. */
     private static final int WITHOUT_MOVE = 3;
 
-    /** The version of release a7bbff4, whose books have no forecast either. */
+    /** The version of release 0.1, whose books have no forecast either. */
     private static final int WITHOUT_FORECAST = 2;
 
     private static final int USUAL_BYTES = 2048;

@@ -109,7 +109,7 @@ class StoredStateTest {
         }
     }
 
-    /** Timers of release a7bbff4 cannot be read: ticks have to do their work. */
+    /** Timers of release 0.1 cannot be read: ticks have to do their work. */
     @Test
     void customersWhoNeverComeBackAreScoredAndForgottenAllTheSame() throws Exception {
         Map<String, String> settings = new HashMap<>(SETTINGS);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A foreshard.yaml with every option of a release is still accepted. */
 @ParameterizedClass(name = "release {0}")
-@ValueSource(strings = {"a7bbff4", "c5d631fc"})
+@ValueSource(strings = {"0.1", "0.2", "0.3"})
 class ReleasedOptionsTest {
 
     private final String yaml;
@@ -37,9 +37,11 @@ class ReleasedOptionsTest {
     @Test
     void secretsMayLieInFiles() throws IOException {
         writeSecret("secret", "hidden");
+        writeSecret("token", "a-hidden-token-of-more-than-32-characters");
         writeSecret("registry", "https://foreshard:hidden@127.0.0.1:8081");
         requireLoads(
                 yaml.replace("assword: secret", "asswordFile: secret")
+                        .replaceAll("token: .*", "tokenFile: token")
                         .replaceAll("schemaRegistry: .*", "schemaRegistryFile: registry"),
                 Map.of());
     }

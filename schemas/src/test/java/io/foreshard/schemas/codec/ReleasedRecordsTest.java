@@ -29,19 +29,18 @@ import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Records that a release left in its topics have the same fields for the present codec as for Avro's generic reader with the
  * schema of their writer.
  */
 @ParameterizedClass(name = "release {0}")
-@CsvSource({"a7bbff4, 12, 660", "c5d631fc, 13, 117"})
+@CsvSource({"0.1, 12, 660", "0.2, 13, 117", "0.3, 15, 1891"})
 class ReleasedRecordsTest {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final List<Topic> SINCE_RELEASE_03 = List.of(Topic.CUSTOMER_QUERIES, Topic.CUSTOMER_REPORTS);
 
     private final Path folder;
     private final int savedTopics;
@@ -83,11 +82,17 @@ class ReleasedRecordsTest {
     }
 
     /** The release read them without the topic, so programs written against it need not have published them. */
-    @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"SCHEMAS", "CUSTOMER_QUERIES", "CUSTOMER_REPORTS"})
-    void aReleasedSchemaIsKnownWithoutTheSchemasTopic(Topic topic) {
+    @Test
+    void aReleasedSchemaIsKnownWithoutTheSchemasTopic() {
+        for (Topic topic : Topic.values()) {
+            boolean cameLater = SINCE_RELEASE_03.contains(topic) && !Files.exists(file(topic));
+            if (topic != Topic.SCHEMAS && !cameLater) {
+                requireKnownSchema(topic);
+            }
+        }
+    }
+
+    private void requireKnownSchema(Topic topic) {
         RecordCodec<? extends SpecificRecord> codec = codec(topic);
         Schema released = schemas.values().stream()
                 .filter(schema -> schema.getFullName().equals(codec.schema().getFullName()))
@@ -97,7 +102,7 @@ class ReleasedRecordsTest {
 
         RecordRejectedException rejected = assertThrows(RecordRejectedException.class, () -> codec.decode(withoutBody));
 
-        assertEquals(RejectionReason.MALFORMED_AVRO, rejected.reason(), rejected.getMessage());
+        assertEquals(RejectionReason.MALFORMED_AVRO, rejected.reason(), topic + ": " + rejected.getMessage());
     }
 
     /** A program written against the release passes the fields of that time, in their order. */

@@ -80,7 +80,7 @@ public final class PipelineBenchmark extends BenchmarkCommand {
             names = {"--load", "--skew", "--hot-share"},
             hidden = true,
             description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release a7bbff4 had it
+    @SuppressWarnings("UnusedVariable") // release 0.1 had it
     private List<String> retired = List.of();
 
     @Option(names = "--out", required = true, description = "output: the results as JSON")

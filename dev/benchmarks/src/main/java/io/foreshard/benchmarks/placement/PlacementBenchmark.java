@@ -77,7 +77,7 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             names = {"--warm-ups", "--replays"},
             hidden = true,
             description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release a7bbff4 had it
+    @SuppressWarnings("UnusedVariable") // release 0.1 had it
     private List<String> retired = List.of();
 
     @Override

@@ -57,7 +57,7 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
     private @Nullable Path roundTrips;
 
     @Option(names = "--homes", hidden = true, description = "without effect")
-    @SuppressWarnings("UnusedVariable") // release a7bbff4 had it
+    @SuppressWarnings("UnusedVariable") // release 0.1 had it
     private String retired = "";
 
     @Option(

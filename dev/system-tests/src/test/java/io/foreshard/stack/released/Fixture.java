@@ -17,8 +17,8 @@ import java.util.List;
 /**
  * The files that one deployment of a release has left behind.
  *
- * @param release the release's commit
- * @param kind the kind of its partitions, {@code postgres} or {@code redis}
+ * @param release the release's number
+ * @param kind the kind of its partitions, or of most of them: {@code postgres} or {@code redis}
  */
 record Fixture(String release, String kind) {
 
@@ -36,7 +36,7 @@ record Fixture(String release, String kind) {
     }
 
     String database(String partition) {
-        return partition.replace('-', '_') + "_" + release;
+        return partition.replace('-', '_') + "_" + release.replace('.', '_');
     }
 
     /** Restores the dump of each partition into a new database, and returns the partitions as lines of foreshard.yaml. */

@@ -8,14 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.foreshard.cli.Foreshard;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.LogTail;
 import io.foreshard.servers.PortLease;
+import io.foreshard.stack.PrometheusText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,8 +35,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -76,7 +82,7 @@ final class ReleasedDeployment implements AutoCloseable {
     static ReleasedDeployment start(Path folder, KafkaServer kafka, String prefix, String settings) throws IOException {
         Files.createDirectories(folder);
         ReleasedDeployment deployment = new ReleasedDeployment(
-                folder, EtcdServer.start(folder.resolve("etcd")), kafka, prefix, PortLease.take(3));
+                folder, EtcdServer.start(folder.resolve("etcd")), kafka, prefix, PortLease.take(4));
         Files.writeString(
                 deployment.configuration,
                 settings
@@ -88,6 +94,7 @@ final class ReleasedDeployment implements AutoCloseable {
                 etcd: {endpoints: ["127.0.0.1:%d"], prefix: %s}
                 sidecars: {us-east: {port: %d, metricsPort: %d}}
                 executor: {port: %d, cooldown: 1s}
+                console: {port: %d}
                 """.formatted(
                                         kafka.bootstrapServers(),
                                         folder.getFileName(),
@@ -95,14 +102,16 @@ final class ReleasedDeployment implements AutoCloseable {
                                         prefix,
                                         deployment.ports.get(0).port(),
                                         deployment.ports.get(1).port(),
-                                        deployment.ports.get(2).port()));
+                                        deployment.ports.get(2).port(),
+                                        deployment.ports.get(3).port()));
         return deployment;
     }
 
     /**
      * Puts keys into etcd, all but those that belonged to processes of that time. What a restored snapshot would keep is
      * made up for: deadlines lie ahead, the default rule has the epoch that it had, which is the revision that wrote it, and
-     * so has a registered attempt a higher one than the stores have seen.
+     * so has a registered attempt a higher one than the stores have seen. A parked record counts only if it has the same revision as its entry in the
+     * queue of old copies, so these keys are written in one transaction.
      *
      * @param pairs a key, its value in the next line, and so on
      * @param ruleEpoch at least 2, the first revision of an empty etcd
@@ -114,15 +123,19 @@ final class ReleasedDeployment implements AutoCloseable {
         }
         keys.keySet().removeIf(key -> key.matches("/[^/]+/(exec|election|lock|publisher)/.*"));
         for (int revision = 2; revision < ruleEpoch; revision++) {
-            put("/unused", "");
+            put(Map.of("/unused", ""));
         }
         String rule = prefix + "/map/rule";
-        put(rule, requireNonNull(keys.remove(rule)));
+        put(Map.of(rule, requireNonNull(keys.remove(rule))));
         String deadline = "\"deadline\":"
                 + (System.currentTimeMillis() + Duration.ofHours(1).toMillis());
+        Map<String, String> parked = new LinkedHashMap<>(keys);
+        parked.keySet().removeIf(key -> !key.matches("/[^/]+/(parked|old-copy)/.*"));
+        keys.keySet().removeAll(parked.keySet());
+        put(parked);
         for (Map.Entry<String, String> entry : keys.entrySet()) {
             String value = entry.getValue().replaceAll("\"deadline\":[0-9]+", deadline);
-            put(entry.getKey(), value.replace("\"base\":0", "\"base\":" + RELEASED_EPOCHS));
+            put(Map.of(entry.getKey(), value.replace("\"base\":0", "\"base\":" + RELEASED_EPOCHS)));
         }
         run("epochs", "--raise-above", RELEASED_EPOCHS);
         run("init");
@@ -132,15 +145,13 @@ final class ReleasedDeployment implements AutoCloseable {
     void loadTopics(Path saved) throws Exception {
         ObjectMapper json = new ObjectMapper();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        Map<String, Object> settings = Map.of("bootstrap.servers", kafka.bootstrapServers());
-        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (var producer = producer()) {
             for (Topic topic : Topic.values()) {
                 Path file = saved.resolve(topic.topicName() + ".jsonl");
-                String name = folder.getFileName() + "." + topic.topicName();
                 for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
                     JsonNode record = json.readTree(line);
                     sent.add(producer.send(new ProducerRecord<>(
-                            name,
+                            nameOf(topic),
                             record.path("key").binaryValue(),
                             record.path("value").binaryValue())));
                 }
@@ -152,10 +163,30 @@ final class ReleasedDeployment implements AutoCloseable {
         }
     }
 
-    private void put(String key, String value) throws Exception {
-        String body = "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
+    /** Writes one record as it is. */
+    void write(Topic topic, byte[] value) throws Exception {
+        try (var producer = producer()) {
+            producer.send(new ProducerRecord<>(nameOf(topic), value)).get();
+        }
+    }
+
+    private KafkaProducer<byte[], byte[]> producer() {
+        Map<String, Object> settings = Map.of("bootstrap.servers", kafka.bootstrapServers());
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private String nameOf(Topic topic) {
+        return folder.getFileName() + "." + topic.topicName();
+    }
+
+    /** Writes keys at one revision. */
+    private void put(Map<String, String> keys) throws Exception {
+        String body = keys.entrySet().stream()
+                .map(entry -> "{\"requestPut\":{\"key\":\"%s\",\"value\":\"%s\"}}"
+                        .formatted(base64(entry.getKey()), base64(entry.getValue())))
+                .collect(Collectors.joining(",", "{\"success\":[", "]}"));
         HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/kv/put"))
+                HttpRequest.newBuilder(URI.create(etcd.endpoint() + "/v3/kv/txn"))
                         .POST(HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
@@ -228,16 +259,44 @@ final class ReleasedDeployment implements AutoCloseable {
     /** Where the sidecar sends an application for an item. */
     String homeAtSidecar(String key) {
         try (Jedis sidecar = connect()) {
-            Object reply = sidecar.sendCommand(() -> "FORESHARD.HOME".getBytes(UTF_8), key);
-            List<?> fields = (List<?>) SafeEncoder.encodeObject(reply);
-            return (String) fields.get(fields.indexOf("partition") + 1);
+            return field(sidecar, "FORESHARD.HOME", key.getBytes(UTF_8), "partition");
+        }
+    }
+
+    /** Returns one field of the answer to a command about a key. */
+    static String field(Jedis sidecar, String command, byte[] key, String name) {
+        Object reply = sidecar.sendCommand(() -> command.getBytes(UTF_8), key);
+        List<?> fields = (List<?>) SafeEncoder.encodeObject(reply);
+        return (String) fields.get(fields.indexOf(name) + 1);
+    }
+
+    /** Returns the names of the series that the sidecar and the executor export now. A histogram counts if it has buckets. */
+    Set<String> metrics() throws IOException {
+        String pages = PrometheusText.read(ports.get(1).port()) + "\n"
+                + PrometheusText.read(ports.get(2).port());
+        return pages.lines()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split("(_bucket)?[{ ]", 2)[0])
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns what the console answers at a route below {@code /api/v1/}, or why it does not answer. */
+    JsonNode ask(String route) {
+        try {
+            return new ObjectMapper().readTree(HealthChecks.page(ports.get(3).port(), "/api/v1/" + route));
+        } catch (IOException e) {
+            return TextNode.valueOf(e.toString());
         }
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
+        await(() -> what, condition);
+    }
+
+    void await(Supplier<String> what, Callable<Boolean> condition) throws Exception {
         long deadline = System.nanoTime() + SOON.toNanos();
         while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, () -> "waited in vain for " + what + logs());
+            assertTrue(System.nanoTime() < deadline, () -> "waited in vain for " + what.get() + logs());
             Thread.sleep(100);
         }
     }

@@ -2,8 +2,10 @@ package io.foreshard.stack.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
@@ -16,10 +18,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
@@ -51,8 +55,8 @@ class ReleasedStoresIT {
     }
 
     @Test
-    void postgresPartitionsOfReleaseA7bbff4() throws Exception {
-        Fixture fixture = new Fixture("a7bbff4", "postgres");
+    void postgresPartitionsOfRelease01() throws Exception {
+        Fixture fixture = new Fixture("0.1", "postgres");
         String settings =
                 """
                 regions: [us-east, eu-west, ap-northeast]
@@ -66,13 +70,9 @@ class ReleasedStoresIT {
     }
 
     @Test
-    void redisPartitionsOfReleaseA7bbff4() throws Exception {
-        Fixture fixture = new Fixture("a7bbff4", "redis");
-        Path data = Files.createDirectories(folder.resolve("redis"));
-        Files.copy(fixture.file("dump.rdb"), data.resolve("dump.rdb"));
-        RedisOptions options =
-                RedisOptions.relaxedStore().with("appendonly", "no").with("databases", "2");
-        try (RedisServer redis = RedisServer.start(data, options)) {
+    void redisPartitionsOfRelease01() throws Exception {
+        Fixture fixture = new Fixture("0.1", "redis");
+        try (RedisServer redis = restoreRedis(fixture)) {
             String settings = TWO_REGIONS + """
                     partitions:
                       redis-a: {region: us-east, kind: redis, host: 127.0.0.1, port: %1$d, database: 0}
@@ -86,8 +86,8 @@ class ReleasedStoresIT {
     }
 
     @Test
-    void tableGroupAndPolicyOfReleaseC5d631fc() throws Exception {
-        Fixture fixture = new Fixture("c5d631fc", "postgres");
+    void tableGroupAndPolicyOfRelease02() throws Exception {
+        Fixture fixture = new Fixture("0.2", "postgres");
         List<String> partitions = List.of("us-east-1", "eu-west-1");
         String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), partitions) + """
                 tables: {shop: {key: customer_id, tables: [customers(id), orders, {table: order_lines, through: orders}]}}
@@ -114,6 +114,99 @@ class ReleasedStoresIT {
             requireShop(deployment, shop);
             deployment.run("policy", "violations");
         }
+    }
+
+    /** This deployment uses every part of an executor and a sidecar, so it also shows that they export the released metrics. */
+    @Test
+    void keyRulesHandoversAndControlsOfRelease03() throws Exception {
+        Fixture fixture = new Fixture("0.3", "postgres");
+        List<String> partitions = List.of("us-east-1", "eu-west-1");
+        String restored = fixture.restore(postgres, folder.path(), partitions);
+        StoredShop shop = new StoredShop(fixture, postgres, partitions);
+        StoredAnswers answers = new StoredAnswers(fixture);
+        List<StoredItem.Line> manifest = StoredItem.manifest(fixture.text("manifest.jsonl"));
+        assertEquals(5, shop.homes().size());
+        assertEquals(25, answers.size());
+        assertEquals(54, manifest.size());
+        assertTrue(shop.holds("us-east-1", "42"), "the customer's cooldown is parked");
+        try (RedisServer redis = restoreRedis(fixture);
+                RedisServer cache = RedisServer.start(folder.resolve("cache"), RedisOptions.cache(16 << 20))) {
+            String settings = TWO_REGIONS + restored + """
+                      eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
+                    caches: {us-east: {host: 127.0.0.1, port: %d}}
+                    tables:
+                      shop:
+                        key: customer_id
+                        tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
+                        shared: [products]
+                        stay: [audit_log]
+                    sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
+                    controlGroup: {share: 0}
+                    """.formatted(redis.port(), cache.port());
+            try (ReleasedDeployment deployment = deploy(fixture, "/foreshard", settings)) {
+                deployment.load(fixture.text("keys.txt"), 3);
+                deployment.loadTopics(fixture.topics());
+                deployment.startServices();
+                requireAll(deployment, manifest);
+                requireItemsAndHomes(deployment, manifest);
+                requireShop(deployment, shop);
+                answers.requireAll(deployment, shop);
+
+                deployment.run("tables", "install", "shop");
+                for (String held : List.of("held:profile", "waiting:cart")) {
+                    deployment.run("hold", "--end", held);
+                    deployment.await(
+                            held + " to move", () -> deployment.home(held).equals("eu-west-1"));
+                }
+                String oldCopies = "SELECT count(*) FROM foreshard_tables.away";
+                deployment.await(
+                        "the parked cooldowns to end",
+                        () -> StoredAnswers.query(shop, "us-east-1", oldCopies).equals("0"));
+                move(deployment, shop, Map.of("41", "eu-west-1", "42", "us-east-1"));
+                requireShop(deployment, shop);
+                requireAll(deployment, manifest);
+                writeAndMove(deployment, "bert:count", "us-east-1", "eu-west-1");
+                requireReleasedMetrics(deployment);
+            }
+        }
+    }
+
+    /** Some counters appear with their first event, so this causes a refused command and a dead letter. The old requests in Kafka are refused. */
+    private static void requireReleasedMetrics(ReleasedDeployment deployment) throws Exception {
+        try (Jedis sidecar = deployment.connect()) {
+            assertThrows(JedisDataException.class, () -> sidecar.lpush("anna:list", "refused"));
+        }
+        deployment.write(Topic.MIGRATION_REQUESTS, new byte[] {1, 2, 3});
+        Set<String> missing = new TreeSet<>();
+        for (String release : List.of("0.1", "0.2", "0.3")) {
+            missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
+        }
+        assertFalse(missing.isEmpty());
+        deployment.await(() -> "the released metrics " + missing, () -> {
+            missing.removeAll(deployment.metrics());
+            return missing.isEmpty();
+        });
+    }
+
+    /** Key rules make the same item of each key as in the release, and the sidecar finds it at the same home. */
+    private static void requireItemsAndHomes(ReleasedDeployment deployment, List<StoredItem.Line> manifest) {
+        try (Jedis sidecar = deployment.connect()) {
+            for (StoredItem.Line line : manifest) {
+                sidecar.select(line.database());
+                assertEquals(line.itemName(), ReleasedDeployment.field(sidecar, "FORESHARD.KEY", line.key(), "item"));
+                assertEquals(
+                        line.home(),
+                        ReleasedDeployment.field(sidecar, "FORESHARD.HOME", line.key(), "partition"),
+                        line.itemName());
+            }
+        }
+    }
+
+    private static RedisServer restoreRedis(Fixture fixture) throws IOException {
+        Path data = Files.createDirectories(folder.resolve("redis-" + fixture.release()));
+        Files.copy(fixture.file("dump.rdb"), data.resolve("dump.rdb"));
+        return RedisServer.start(
+                data, RedisOptions.relaxedStore().with("appendonly", "no").with("databases", "2"));
     }
 
     private static ReleasedDeployment deploy(Fixture fixture, String prefix, String settings) throws IOException {
@@ -203,8 +296,7 @@ class ReleasedStoresIT {
     private static void requireAll(ReleasedDeployment deployment, List<StoredItem.Line> manifest) {
         try (Jedis sidecar = deployment.connect()) {
             for (StoredItem.Line line : manifest) {
-                StoredItem expected = line.item();
-                assertEquals(expected, StoredItem.read(sidecar, expected.key(), expected.expiresAt()));
+                assertEquals(line.item(), StoredItem.read(sidecar, line));
             }
         }
     }

@@ -23,16 +23,33 @@ record StoredItem(String key, String kind, Map<String, String> content, long exp
 
     private static final long EXPIRY_TOLERANCE_MILLIS = 60_000;
 
-    /** A line of a manifest. */
-    record Line(StoredItem item, String home, boolean moved) {}
+    /**
+     * A line of a manifest.
+     *
+     * @param keyBase64 the key's bytes, which need not be text
+     * @param database the number of the Redis database in which the client wrote the key
+     * @param itemName the item that key rules made of the key; empty before release 0.3
+     */
+    record Line(StoredItem item, String keyBase64, int database, String itemName, String home, boolean moved) {
+
+        byte[] key() {
+            return Base64.getDecoder().decode(keyBase64);
+        }
+    }
 
     static List<Line> manifest(String text) throws IOException {
         ObjectMapper json = new ObjectMapper();
         List<Line> lines = new ArrayList<>();
         for (String line : text.lines().toList()) {
             JsonNode entry = json.readTree(line);
+            StoredItem item = of(entry);
             lines.add(new Line(
-                    of(entry), entry.path("home").asText(), entry.path("moved").asBoolean()));
+                    item,
+                    entry.path("keyBase64").asText(base64(item.key().getBytes(UTF_8))),
+                    entry.path("database").asInt(),
+                    entry.path("item").asText(),
+                    entry.path("home").asText(),
+                    entry.path("moved").asBoolean()));
         }
         return lines;
     }
@@ -55,19 +72,21 @@ record StoredItem(String key, String kind, Map<String, String> content, long exp
     }
 
     /** The item as a sidecar returns it. An expiry that is right to a minute is taken as the expected one. */
-    static StoredItem read(Jedis sidecar, String key, long expectedExpiry) {
-        byte[] name = key.getBytes(UTF_8);
-        String kind = sidecar.type(key);
+    static StoredItem read(Jedis sidecar, Line line) {
+        byte[] name = line.key();
+        long expectedExpiry = line.item().expiresAt();
+        sidecar.select(line.database());
+        String kind = sidecar.type(name);
         Map<String, String> content = new TreeMap<>();
         if (kind.equals("string")) {
             content.put("", base64(sidecar.get(name)));
         } else if (kind.equals("hash")) {
             sidecar.hgetAll(name).forEach((field, value) -> content.put(base64(field), base64(value)));
         }
-        long left = sidecar.pttl(key);
+        long left = sidecar.pttl(name);
         long expiresAt = left < 0 ? -1 : System.currentTimeMillis() + left;
         boolean asExpected = left >= 0 && Math.abs(expiresAt - expectedExpiry) < EXPIRY_TOLERANCE_MILLIS;
-        return new StoredItem(key, kind, content, asExpected ? expectedExpiry : expiresAt);
+        return new StoredItem(line.item().key(), kind, content, asExpected ? expectedExpiry : expiresAt);
     }
 
     private static String base64(byte[] bytes) {

@@ -89,10 +89,14 @@ final class StoredShop {
         assertEquals(home, requireNonNull(refusal.getServerErrorMessage()).getDetail());
     }
 
+    Connection connect(String partition) throws SQLException {
+        String url = "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/" + fixture.database(partition);
+        return DriverManager.getConnection(url, postgres.user(), "");
+    }
+
     /** Runs statements about one customer in one transaction, and returns the value that the last one selects. */
     private String query(String partition, String customer, String... statements) throws SQLException {
-        String url = "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/" + fixture.database(partition);
-        try (Connection connection = DriverManager.getConnection(url, postgres.user(), "")) {
+        try (Connection connection = connect(partition)) {
             connection.setAutoCommit(false);
             String value = "";
             for (String sql : statements) {

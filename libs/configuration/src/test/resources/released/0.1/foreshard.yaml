@@ -1,17 +1,22 @@
-# Every option that has an effect in release c5d631fc, most with its default
+# Every option of release 0.1, most with its default
 analyzer:
+  accessLogsPerBatch: 500
   anomalyRate: 0.05
+  backlog: 256MiB
   catchUpBound: 2h
   checkpointInterval: 10s
-  demandFloor: 0.005
+  demandFloor: 0.02
   forecastFamily: auto
   historyWindows: 1008
-  horizon: 48h
+  horizon: 24h
   idleTimeout: 10s
   lateness: 5m
+  liveItems: 50000
   maximumItemsPerCustomer: 10000
   parallelism: 1
   readWeight: 1
+  refitInterval: 7d
+  regionAlarmRate: 0.01
   stateTimeToLive: 45d
   window: 1h
   writeWeight: 2
@@ -34,10 +39,6 @@ controlGroup:
   share: 0.05
 controlPlane:
   regions: [us-east]
-costs:
-  perGiB:
-    us-east:
-      eu-west: 0.02
 etcd:
   endpoints: ["127.0.0.1:9092"]
   endpointsFrom:
@@ -56,11 +57,20 @@ executor:
   concurrency: 16
   cooldown: 30m
   copyBytesPerSecond: 64MiB
+  copyItemsPerSecond: 1000
   freezeDeadline: 2s
   leaseTimeToLive: 10s
   maximumFrozen: 16
   migrationDeadline: 5m
+  partitionShare: 0.75
   port: 8090
+  probationAccesses: 1
+  probationPollInterval: 250ms
+  recoveryInterval: 1s
+  regionPairShare: 0.75
+  retryBackoff: 100ms
+  retryLimit: 8
+  statusInterval: 2s
   stepTimeout: 5s
   toleratedLatency: 1s
 kafka:
@@ -68,10 +78,7 @@ kafka:
   bootstrapServersFrom:
     us-east: ["127.0.0.1:9092"]
   password: secret
-  properties:
-    client.rack: us-east
   replicationFactor: 1
-  schemaRegistry: "https://foreshard:secret@127.0.0.1:8081"
   saslMechanism: scram-sha-512
   securityProtocol: plaintext
   topicPrefix: shop.
@@ -118,53 +125,67 @@ partitions:
       keyFile: keyFile.pem
     user: foreshard
 planner:
+  admissionInterval: 200ms
+  anomalyQuietTime: 2h
   benefitConfidence: 0.8
   capacityHeadroom: 0.9
   checkpointInterval: 10s
   cooldown: 30m
   creditsPerPartition: 256
+  creditsPerRegionPair: 64
   groupMoves: false
   leadTime: 45m
+  maximumQueue: 10000
   mode: act
   moveCostRoundTrips: 3
+  movesPerHourPerRegionPair: 100000
   parallelism: 1
   policy: adaptive
+  prefetchProbability: 0.15
   prefetchTimeToLive: 2h
   requestDeadline: 3h
   scoreHigh: 0.1
+  scoreLow: 0.05
   tickInterval: 15m
 regions: [us-east, eu-west]
 roundTrips:
   us-east:
     eu-west: 76ms
 shardMap:
+  changeLogRetention: 1m
   localEntries: 1000000
   operationRetryWindow: 1m
 sidecar:
+  accessLogBuffer: 100000
   accessLogPerSecond: 20000
   cacheTimeToLive: 10m
   defaultMode: bounded
   freezeWaitBound: 2s
   limits:
-    array: 16384
+    array: 1024
     bulk: 8MiB
     connections: 10000
     idleTime: 1h
+    line: 64KiB
     outputBuffer: 32MiB
     pipelineDepth: 1024
     stallTime: 30s
+    unfinished: 64MiB
   localCache: 64MiB
   prefetchPerSecond: 500
+  prefetchQueue: 10000
   requestTimeout: 5s
   slowLog:
     length: 128
     threshold: 10ms
   stalenessBound: 5s
+  timeToLiveJitter: 0.2
   users:
     shop:
       defaultMode: bounded
       keyPatterns: ["shop:*"]
       password: secret
+  watermarkInterval: 500ms
 sidecars:
   us-east:
     bindAddress: 127.0.0.1
@@ -175,10 +196,6 @@ sidecars:
       clientCaFile: clientCaFile.pem
       clientCertificates: required
       keyFile: keyFile.pem
-tables:
-  shop:
-    key: customer_id
-    tables: [customers(id), orders, {table: order_lines, through: orders}]
 timeScale:
   clockOrigin: 1970-01-01T00:00:00Z
   eventOrigin: 1970-01-01T00:00:00Z

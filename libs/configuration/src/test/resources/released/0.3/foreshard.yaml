@@ -1,14 +1,43 @@
-# Every option of release a7bbff4, most with its default
+# Every option of release 0.3, most with its default
+accessLogs:
+  aliases:
+    us-east:
+    - iad
+  columns:
+  - time
+  - user
+  - path
+  - region
+  - method
+  - seconds
+  - status
+  customer: user
+  defaultItem: profile
+  duration: seconds
+  durationUnit: seconds
+  envelope: message
+  format: csv
+  item: path
+  only: 'status ~ ^[23]'
+  operation: method
+  region: region
+  separator: ','
+  time: time
+  timeFormat: auto
+  timeZone: UTC
+  topics:
+    us-east:
+    - web-logs
 analyzer:
   accessLogsPerBatch: 500
   anomalyRate: 0.05
   backlog: 256MiB
   catchUpBound: 2h
   checkpointInterval: 10s
-  demandFloor: 0.02
+  demandFloor: 0.005
   forecastFamily: auto
   historyWindows: 1008
-  horizon: 24h
+  horizon: 48h
   idleTimeout: 10s
   lateness: 5m
   liveItems: 50000
@@ -24,7 +53,7 @@ caches:
   us-east:
     database: 0
     endpointFrom:
-      eu-west: "127.0.0.1:7000"
+      eu-west: 127.0.0.1:7000
     host: 127.0.0.1
     password: secret
     port: 6379
@@ -34,15 +63,32 @@ caches:
       enabled: true
       keyFile: keyFile.pem
     user: foreshard
+console:
+  bindAddress: 127.0.0.1
+  enabled: true
+  hostNames:
+  - console.example.com
+  port: 8470
+  users:
+    anna:
+      role: viewer
+      token: a-secret-token-of-more-than-32-characters
 controlGroup:
   salt: foreshard
   share: 0.05
 controlPlane:
-  regions: [us-east]
+  regions:
+  - us-east
+costs:
+  perGiB:
+    us-east:
+      eu-west: 0.02
 etcd:
-  endpoints: ["127.0.0.1:9092"]
+  endpoints:
+  - 127.0.0.1:9092
   endpointsFrom:
-    us-east: ["127.0.0.1:9092"]
+    us-east:
+    - 127.0.0.1:9092
   password: secret
   prefix: /foreshard
   requestTimeout: 5s
@@ -74,12 +120,17 @@ executor:
   stepTimeout: 5s
   toleratedLatency: 1s
 kafka:
-  bootstrapServers: ["127.0.0.1:9092"]
+  bootstrapServers:
+  - 127.0.0.1:9092
   bootstrapServersFrom:
-    us-east: ["127.0.0.1:9092"]
+    us-east:
+    - 127.0.0.1:9092
   password: secret
+  properties:
+    client.rack: us-east
   replicationFactor: 1
   saslMechanism: scram-sha-512
+  schemaRegistry: https://foreshard:secret@127.0.0.1:8081
   securityProtocol: plaintext
   topicPrefix: shop.
   topics:
@@ -90,13 +141,13 @@ kafka:
   truststorePassword: secret
   username: foreshard
 partitions:
-  us-east-1:
+  eu-west-1:
     capacity: 0B
-    database: foreshard
+    database: 1
     endpointFrom:
-      eu-west: "127.0.0.1:7000"
+      us-east: 127.0.0.1:7000
     host: 127.0.0.1
-    kind: postgres
+    kind: redis
     maximumConnections: 8
     password: secret
     port: 5432
@@ -107,13 +158,13 @@ partitions:
       enabled: true
       keyFile: keyFile.pem
     user: foreshard
-  eu-west-1:
+  us-east-1:
     capacity: 0B
-    database: 1
+    database: foreshard
     endpointFrom:
-      us-east: "127.0.0.1:7000"
+      eu-west: 127.0.0.1:7000
     host: 127.0.0.1
-    kind: redis
+    kind: postgres
     maximumConnections: 8
     password: secret
     port: 5432
@@ -130,13 +181,14 @@ planner:
   benefitConfidence: 0.8
   capacityHeadroom: 0.9
   checkpointInterval: 10s
-  cooldown: 30m
+  cooldown: 0s
   creditsPerPartition: 256
   creditsPerRegionPair: 64
   groupMoves: false
   leadTime: 45m
   maximumQueue: 10000
   mode: act
+  moveCostPerMiB: 4
   moveCostRoundTrips: 3
   movesPerHourPerRegionPair: 100000
   parallelism: 1
@@ -144,25 +196,33 @@ planner:
   prefetchProbability: 0.15
   prefetchTimeToLive: 2h
   requestDeadline: 3h
-  scoreHigh: 0.1
+  scoreHigh: 0.02
   scoreLow: 0.05
   tickInterval: 15m
-regions: [us-east, eu-west]
+regions:
+- us-east
+- eu-west
 roundTrips:
   us-east:
     eu-west: 76ms
 shardMap:
   changeLogRetention: 1m
+  firstHome: local
+  followItems: true
   localEntries: 1000000
   operationRetryWindow: 1m
 sidecar:
+  abandonKeysFor: ''
   accessLogBuffer: 100000
   accessLogPerSecond: 20000
   cacheTimeToLive: 10m
   defaultMode: bounded
+  expirySweepPerSecond: 5000
   freezeWaitBound: 2s
+  keyRules:
+  - sess:{customer}
   limits:
-    array: 1024
+    array: 16384
     bulk: 8MiB
     connections: 10000
     idleTime: 1h
@@ -172,6 +232,7 @@ sidecar:
     stallTime: 30s
     unfinished: 64MiB
   localCache: 64MiB
+  multiAsBatch: false
   prefetchPerSecond: 500
   prefetchQueue: 10000
   requestTimeout: 5s
@@ -183,12 +244,15 @@ sidecar:
   users:
     shop:
       defaultMode: bounded
-      keyPatterns: ["shop:*"]
+      keyPatterns:
+      - shop:*
       password: secret
+      scripts: false
   watermarkInterval: 500ms
 sidecars:
   us-east:
     bindAddress: 127.0.0.1
+    forwardingPort: 0
     metricsPort: 0
     port: 6400
     tls:
@@ -196,6 +260,18 @@ sidecars:
       clientCaFile: clientCaFile.pem
       clientCertificates: required
       keyFile: keyFile.pem
+tables:
+  shop:
+    key: customer_id
+    shared:
+    - products
+    stay:
+    - audit_log
+    tables:
+    - customers(id)
+    - orders
+    - table: order_lines
+      through: orders
 timeScale:
   clockOrigin: 1970-01-01T00:00:00Z
   eventOrigin: 1970-01-01T00:00:00Z
