@@ -37,6 +37,9 @@ record ChaosPlan(
     /** Several times what a run leaves in etcd, and little enough to fill it in seconds. */
     private static final long ETCD_QUOTA = 48 << 20;
 
+    /** A megabyte through etcd's HTTP gateway can take a second of a busy machine, and a run of less than a minute needs little room. */
+    private static final long ETCD_QUOTA_OF_SHORT_RUN = 16 << 20;
+
     /** Each of these kinds of fault as often as the time allows, but for those of Redis partitions where tables leave no room for one. */
     static ChaosPlan of(Path runFolder, Duration length, long seed, List<FaultKind> wanted, boolean tables) {
         List<FaultKind> kinds = wanted.stream()
@@ -61,7 +64,8 @@ record ChaosPlan(
             stack.kafkaLogin = true;
             stack.flink = FlinkMode.NONE;
             stack.etcdMembers = 3;
-            stack.etcdFlags = Map.of("quota-backend-bytes", Long.toString(ETCD_QUOTA));
+            long quota = length.toMinutes() == 0 ? ETCD_QUOTA_OF_SHORT_RUN : ETCD_QUOTA;
+            stack.etcdFlags = Map.of("quota-backend-bytes", Long.toString(quota));
             stack.sidecarProgram = SidecarWithJumpingClock.class.getName();
             stack.settings.putAll(tables ? Shop.SETTINGS : Map.of());
             stack.settings.put("controlGroup.share", "0");

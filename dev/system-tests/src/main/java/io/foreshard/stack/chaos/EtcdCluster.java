@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The members of etcd, each called by its HTTP gateway. Thread-safe. */
 final class EtcdCluster {
 
     /** Below etcd's limit of 1.5 MiB per request. */
     private static final int VALUE_BYTES = 1_000_000;
+
+    /** This is several times the quota. How long the values take depends on the machine, so their number is limited and not their time. */
+    private static final int MAX_PUTS = 200;
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -75,10 +79,17 @@ final class EtcdCluster {
         byte[] value = new byte[VALUE_BYTES];
         new Random(1).nextBytes(value);
         Map<String, String> put = Map.of("key", KEY, "value", encoded(value));
-        repeat("etcd is not full", () -> {
-            call(ports.get(0), "kv/put", put);
-            return !alarms(ports.get(0)).isEmpty();
-        });
+        AtomicBoolean full = new AtomicBoolean();
+        for (int puts = 0; !full.get(); puts++) {
+            if (puts == MAX_PUTS) {
+                throw new StackException("etcd is not full after " + MAX_PUTS + " values of a megabyte");
+            }
+            repeat("etcd takes no value", () -> {
+                boolean taken = !call(ports.get(0), "kv/put", put).has("error");
+                full.set(!alarms(ports.get(0)).isEmpty());
+                return taken || full.get();
+            });
+        }
     }
 
     /** Compaction, defragmentation of each member, end of the alarm: the runbook in {@code docs/runbook.md}. */
