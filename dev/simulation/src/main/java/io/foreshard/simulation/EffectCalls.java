@@ -1,6 +1,5 @@
 package io.foreshard.simulation;
 
-import java.util.function.Supplier;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.DeletionGuard;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Performs one effect over the model network and signals its answers, late and repeated ones too. Mutable; belongs to one thread. */
