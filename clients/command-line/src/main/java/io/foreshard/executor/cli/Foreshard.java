@@ -2,7 +2,7 @@ package io.foreshard.executor.cli;
 
 import java.io.PrintWriter;
 
-/** The command line under the name that it has in release a7bbff4. Both methods call {@link io.foreshard.cli.Foreshard}. */
+/** The command line under the name that it has in release 0.1. Both methods call {@link io.foreshard.cli.Foreshard}. */
 public final class Foreshard {
 
     private Foreshard() {}

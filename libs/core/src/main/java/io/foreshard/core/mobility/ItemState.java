@@ -21,7 +21,7 @@ public final class ItemState {
 
     private static final int VERSION = 3;
 
-    /** The version of the releases a7bbff4 and c5d631fc. */
+    /** The version of the releases 0.1 and 0.2. */
     private static final int WITHOUT_PRICE = 2;
 
     private static final int MAX_REGIONS = 1024;

@@ -94,7 +94,7 @@ final class Experience {
         movePrices.readFrom(in);
     }
 
-    /** Reads the costs and times as the releases a7bbff4 and c5d631fc stored them. They did not count changes of region, so their number is estimated. */
+    /** Reads the costs and times as the releases 0.1 and 0.2 stored them. They did not count changes of region, so their number is estimated. */
     void readReleasedCosts(DataInput in) throws IOException {
         in.readDouble(); // the accesses behind the costs
         movesTimed = in.readDouble();

@@ -28,7 +28,7 @@ public final class ItemPlacement {
 
     private static final int VERSION = 6;
 
-    /** The version of release a7bbff4, which had a profile of its own in place of the forecast. Release c5d631fc wrote version 5. */
+    /** The version of release 0.1, which had a profile of its own in place of the forecast. Release 0.2 wrote version 5. */
     private static final int WITH_PROFILE = 4;
 
     private final ItemId item;

@@ -140,7 +140,7 @@ final class LearnedRule {
         }
     }
 
-    /** @param released whether it is in the format of the releases a7bbff4 and c5d631fc, whose comparisons of moves between accesses are dropped */
+    /** @param released whether it is in the format of the releases 0.1 and 0.2, whose comparisons of moves between accesses are dropped */
     void readFrom(DataInput in, boolean released) throws IOException {
         moveInputs.readFrom(in, released);
         for (int left = in.readUnsignedByte(); left > 0; left--) {

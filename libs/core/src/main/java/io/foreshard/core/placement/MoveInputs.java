@@ -175,7 +175,7 @@ final class MoveInputs {
         out.writeLong(lastAccessMillis);
     }
 
-    /** @param released whether it is in the format of the releases a7bbff4 and c5d631fc */
+    /** @param released whether it is in the format of the releases 0.1 and 0.2 */
     void readFrom(DataInput in, boolean released) throws IOException {
         for (int i = 0; i < runs.length; i++) {
             runs[i] = in.readFloat();

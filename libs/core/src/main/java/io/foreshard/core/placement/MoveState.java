@@ -108,7 +108,7 @@ final class MoveState {
         out.writeByte(failures);
     }
 
-    /** @param released whether it is in the format of the releases a7bbff4 and c5d631fc */
+    /** @param released whether it is in the format of the releases 0.1 and 0.2 */
     void readFrom(DataInput in, boolean released) throws IOException {
         pendingTarget = StateBytes.readOptional(in);
         pendingUntil = in.readLong();

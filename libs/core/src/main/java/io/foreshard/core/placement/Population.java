@@ -19,7 +19,7 @@ public final class Population {
 
     private static final int VERSION = 7;
 
-    /** The version of release a7bbff4, which trusted the predictions for all regions alike. Release c5d631fc wrote version 6. */
+    /** The version of release 0.1, which trusted the predictions for all regions alike. Release 0.2 wrote version 6. */
     private static final int WITH_ONE_TRUST = 5;
 
     final DwellTable dwell = new DwellTable();

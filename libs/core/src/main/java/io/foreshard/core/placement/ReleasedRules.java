@@ -4,7 +4,7 @@ import java.io.DataInput;
 import java.io.IOException;
 
 /**
- * How the releases a7bbff4 and c5d631fc stored their rules. They had eighteen, and five virtual followers that chose among them. Each of today's rules
+ * How the releases 0.1 and 0.2 stored their rules. They had eighteen, and five virtual followers that chose among them. Each of today's rules
  * continues from the place and the cost of the released rule that is most like it. Stateless.
  */
 final class ReleasedRules {

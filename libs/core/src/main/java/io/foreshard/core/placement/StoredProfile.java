@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads what the planner of release a7bbff4 stored in place of a forecast: faded accesses and hours of observation by hour of the week. An hour is shrunk to that hour of any day, and that to the mean.
+ * Reads what the planner of release 0.1 stored in place of a forecast: faded accesses and hours of observation by hour of the week. An hour is shrunk to that hour of any day, and that to the mean.
  * What they say serves until the analyzer's next score arrives.
  */
 final class StoredProfile {

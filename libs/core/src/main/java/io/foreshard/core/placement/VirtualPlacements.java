@@ -366,7 +366,7 @@ final class VirtualPlacements {
         heldBack = in.readBoolean();
     }
 
-    /** Reads the format of the releases a7bbff4 and c5d631fc. */
+    /** Reads the format of the releases 0.1 and 0.2. */
     void readReleased(DataInput in, int home) throws IOException {
         int[] places = ReleasedRules.readPlaces(in);
         float[] releasedCosts = StateBytes.read(in, new float[ReleasedRules.COUNT]);

@@ -121,7 +121,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest {
         assertEquals(1, transactionsOf(batch(50)));
     }
 
-    /** Release a7bbff4 made stores without it, and whoever starts this one may have no right to add it. */
+    /** Release 0.1 made stores without it, and whoever starts this one may have no right to add it. */
     @Test
     void aStoreWithoutTheFunctionForBatchesTakesThemOneByOne() {
         execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.number_change"));

@@ -31,7 +31,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two databases as the release c5d631fc has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still
+ * Two databases as the release 0.2 has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still
  * in place.
  */
 class UpgradeIT {
