@@ -60,7 +60,8 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.roundTrips = RegionDistances.between(regions, options.roundTrips.given(), DemoPlan::assumed);
             stack.store = options.store;
             stack.flink = options.flink;
-            stack.executors = 1;
+            // Items move several times as often as the customers of the shop.
+            stack.executors = options.tables ? 1 : 2;
             stack.jvmOptions = JVM_OPTIONS;
             stack.timeScale = new TimeScale(Instant.now(), EVENT_ORIGIN, factor);
             stack.settings.putAll(settings(options, policy, factor));
