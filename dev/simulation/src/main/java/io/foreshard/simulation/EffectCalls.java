@@ -89,14 +89,15 @@ final class EffectCalls extends Actor {
         }
     }
 
-    /** Model stores have no standbys. */
+    /** Model stores have no standbys, and the look into the map takes no time. */
     private void confirm(Effect.Delete deletion, Holding copy, Home home) {
         holding(home.partition(), atHome -> {
-            Optional<Home> next = atHome.successorAfter(home.epoch());
-            if (next.isPresent()) {
-                confirm(deletion, copy, next.get());
+            Evidence evidence = new Evidence(copy, home, atHome, List.of());
+            Optional<Home> later = cluster.map.entry(attempt.item).filter(present -> present.epoch() > home.epoch());
+            if (DeletionGuard.lacksHome(deletion, evidence) && later.isPresent()) {
+                confirm(deletion, copy, later.get());
             } else {
-                DeletionGuard.objection(deletion, new Evidence(copy, home, atHome, List.of()), false, at.ticket())
+                DeletionGuard.objection(deletion, evidence, false, at.ticket())
                         .ifPresentOrElse(attempt::signal, () -> command(deletion.send(), attempt::signal));
             }
         });

@@ -5,12 +5,18 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.simulation.ModelEtcd.Compare;
 import java.util.List;
+import java.util.Optional;
 
 /** Who owns what, by the model etcd at this moment: the item's entry, else the customer's, else the rule. */
 record ShardMapView(ModelEtcd etcd, DefaultRule rule) {
 
     Home home(ItemId item) {
         return etcd.get(itemKey(item), Home.class).orElseGet(() -> homeOfCustomer(item));
+    }
+
+    /** The item's own entry, which it has once it has moved. */
+    Optional<Home> entry(ItemId item) {
+        return etcd.get(itemKey(item), Home.class);
     }
 
     /** Where the customer's new items are created. */

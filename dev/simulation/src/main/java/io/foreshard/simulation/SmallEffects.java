@@ -84,13 +84,12 @@ record SmallEffects(StoreRules rules) {
 
     private Done delete(SmallState state, Effect.Delete deletion, long epoch, long ticket) {
         Home home = deletion.home();
-        Holding atHome = holding(state, home.partition());
-        Optional<Home> next = atHome.successorAfter(home.epoch());
-        Evidence evidence = new Evidence(
-                holding(state, deletion.send().partition()),
-                next.orElse(home),
-                next.map(later -> holding(state, later.partition())).orElse(atHome),
-                List.of());
+        Holding copy = holding(state, deletion.send().partition());
+        Evidence evidence = new Evidence(copy, home, holding(state, home.partition()), List.of());
+        Home present = state.etcd().home();
+        if (DeletionGuard.lacksHome(deletion, evidence) && present.epoch() > home.epoch()) {
+            evidence = new Evidence(copy, present, holding(state, present.partition()), List.of());
+        }
         return DeletionGuard.objection(deletion, evidence, false, ticket)
                 .map(objection -> new Done(state, objection))
                 .orElseGet(() -> perform(state, deletion.send(), epoch, ticket));

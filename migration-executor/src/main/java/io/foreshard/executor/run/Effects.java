@@ -1,7 +1,6 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.core.Home;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.DeletionGuard;
@@ -19,6 +18,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.CutoverReservation;
 import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.partitions.etcd.MapEntry;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -108,25 +108,32 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
         Effect.Send send = deletion.send();
         return store(send.partition())
                 .holdingAsync(send.item())
-                .thenCompose(copy -> evidence(send.item(), copy, deletion.home(), deletion.ownedSince()))
+                .thenCompose(copy -> evidence(deletion, copy, deletion.home(), deletion.ownedSince()))
                 .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, limits.isPaused(at), at.ticket())
                         .map(CompletableFuture::<Answer>completedFuture)
                         .orElseGet(() -> answer(send, at.epoch(), at.ticket())));
     }
 
-    /**
-     * Asks the home, and follows it if an executor of an earlier release has moved the item further. The standbys come first: if the home fails over between
-     * the two questions, the second one is then answered by the new primary.
-     */
-    private CompletableFuture<Evidence> evidence(ItemId item, Holding copy, Home home, Instant ownedSince) {
+    /** Asks a home. The standbys come first: if the home fails over between the two questions, the second one is then answered by the new primary. */
+    private CompletableFuture<Evidence> evidence(Effect.Delete deletion, Holding copy, Home home, Instant ownedSince) {
         AsyncPartitionStore store = store(home.partition());
         return store.standbys()
                 .behind(ownedSince)
-                .thenCompose(behind -> store.holdingAsync(item)
-                        .thenCompose(atHome -> atHome.successorAfter(home.epoch())
-                                .map(next -> evidence(item, copy, next, clock.instant()))
-                                .orElseGet(() ->
-                                        CompletableFuture.completedFuture(new Evidence(copy, home, atHome, behind)))));
+                .thenCompose(behind -> store.holdingAsync(deletion.send().item())
+                        .thenApply(atHome -> new Evidence(copy, home, atHome, behind)))
+                .thenCompose(evidence -> DeletionGuard.lacksHome(deletion, evidence)
+                        ? evidenceOfLaterHome(deletion, evidence)
+                        : CompletableFuture.completedFuture(evidence));
+    }
+
+    /** Returns the earlier evidence unless the shard map names a later home than the one that was asked. */
+    private CompletableFuture<Evidence> evidenceOfLaterHome(Effect.Delete deletion, Evidence earlier) {
+        return plane.map()
+                .entry(deletion.send().item())
+                .thenCompose(entry -> entry.map(MapEntry::home)
+                        .filter(present -> present.epoch() > earlier.home().epoch())
+                        .map(present -> evidence(deletion, earlier.copy(), present, clock.instant()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(earlier)));
     }
 
     private CompletableFuture<CommandOutcome> execute(Effect.Send effect) {

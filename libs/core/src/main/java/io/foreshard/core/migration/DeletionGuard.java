@@ -20,7 +20,7 @@ public final class DeletionGuard {
      * What the stores have just answered. Immutable.
      *
      * @param copy what the store holds that is to delete its copy
-     * @param home the home of the deletion, or the last of its {@link Holding#successorAfter successors}
+     * @param home the home of the deletion, or a later one that the shard map names
      * @param atHome what that home holds
      * @param standbysBehind the names of that home's standbys which may lack the move
      */
@@ -49,6 +49,14 @@ public final class DeletionGuard {
                 : Optional.empty();
     }
 
+    /**
+     * Returns whether the copy is kept because the home that was asked does not own the item. That need not be a loss, since an executor of an earlier release
+     * may have moved the item further. The caller then looks into the shard map, and asks again if that names a later home.
+     */
+    public static boolean lacksHome(Effect.Delete deletion, Evidence evidence) {
+        return isAtRisk(evidence.copy()) && !confirms(evidence, deletion);
+    }
+
     /** No command deletes what a store owns. The target of an abort may do so, if the item was first written there after the migration had begun. */
     private static boolean isAtRisk(Holding copy) {
         return switch (copy.own().role()) {
@@ -59,11 +67,10 @@ public final class DeletionGuard {
 
     /**
      * A move leaves a record of the item's own at its target, so a store that owns the item only through its customer or the rule has not seen the move,
-     * however high their epochs are. An abort has no such record to ask for, and compares the versions if the epoch is another one than expected.
+     * however high their epochs are. An abort has no such record to ask for. At any later epoch than that of the deletion's home, the versions are compared.
      */
     private static boolean confirms(Evidence evidence, Effect.Delete deletion) {
         Holding home = evidence.atHome();
-        long expected = evidence.home().epoch();
         long epoch = home.effective().epoch();
         boolean isComplete = home.version() >= evidence.copy().version();
         boolean followsMove = deletion.send().command().kind() == StoreCommand.Kind.DELETE_RELEASED;
@@ -73,7 +80,10 @@ public final class DeletionGuard {
             case PREPARED -> epoch > deletion.home().epoch();
             case SHADOW, RELEASED -> false;
         };
-        return owns && home.hasCopy() && (epoch == expected || (epoch > expected && isComplete));
+        return owns
+                && home.hasCopy()
+                && epoch >= evidence.home().epoch()
+                && (epoch == deletion.home().epoch() || isComplete);
     }
 
     /** The target of a move back holds the old copy of the move before, or a shadow in its place. */

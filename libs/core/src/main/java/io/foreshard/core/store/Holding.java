@@ -1,8 +1,6 @@
 package io.foreshard.core.store;
 
-import io.foreshard.core.Home;
 import io.foreshard.core.store.PartitionStore.Held;
-import java.util.Optional;
 
 /**
  * What a store holds of an item, without the data, so that asking for it costs the same for items of every size. Immutable.
@@ -28,10 +26,5 @@ public record Holding(OwnerRecord own, OwnerRecord effective, long version) {
 
     public boolean hasCopy() {
         return version > 0;
-    }
-
-    /** Returns the home to which this store has given the item by a move that is later than an epoch. */
-    public Optional<Home> successorAfter(long epoch) {
-        return own.successor().filter(next -> own.epoch() > epoch).map(next -> new Home(next, own.epoch()));
     }
 }
