@@ -1,6 +1,7 @@
 package io.foreshard.benchmarks.pipeline;
 
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -24,12 +25,12 @@ public final class JobMetrics implements MetricReporter, MetricReporterFactory {
     /** Made by Flink, by its name in {@code META-INF/services}. */
     public JobMetrics() {}
 
-    /** Sum of a counter over all instances of the operators whose name begins so. */
-    static long count(JobID job, String operator, String name) {
+    /** Returns the sum of a counter over all instances of the operators whose name begins so, or empty while none of them has that counter. */
+    static OptionalLong count(JobID job, String operator, String name) {
         return metrics(job, operator, name)
                 .filter(Counter.class::isInstance)
                 .mapToLong(metric -> ((Counter) metric).getCount())
-                .sum();
+                .reduce(Long::sum);
     }
 
     /** The least watermark of the instances of the analysis; {@code Long.MIN_VALUE} if there is none. */

@@ -164,8 +164,8 @@ final class PipelineRun {
     private void count(JobID job, CompletedCheckpointStats checkpoint, Topics topics) {
         int keys = plan.shape().keys();
         backlog.put("accesses_per_item_and_window", plan.shape().eventsPerWindow() / keys);
-        backlog.put("accesses_counted", JobMetrics.count(job, JobMetrics.ANALYSIS, "accesses"));
-        backlog.put("windows_closed", JobMetrics.count(job, JobMetrics.ANALYSIS, "windowsClosed"));
+        backlog.put("accesses_counted", counted(job, "accesses"));
+        backlog.put("windows_closed", counted(job, "windowsClosed"));
         backlog.put("state_bytes_per_key", (double) checkpoint.getStateSize() / keys);
         backlog.put("checkpoint_ms", checkpoint.getEndToEndDuration());
         backlog.put("scores_emitted", topics.records(Topic.MOBILITY_SCORES));
@@ -258,8 +258,15 @@ final class PipelineRun {
         });
     }
 
+    /** Returns a counter of the analysis for the report, which must not show a missing one as 0. */
+    private static long counted(JobID job, String counter) {
+        return JobMetrics.count(job, JobMetrics.ANALYSIS, counter)
+                .orElseThrow(() -> new IllegalStateException("the analyzer has no counter " + counter));
+    }
+
+    /** Returns the progress so far. An operator that is still starting has no counters, and has taken nothing. */
     private long taken(JobID job, String operator, String counter) {
-        long count = JobMetrics.count(job, operator, counter);
+        long count = JobMetrics.count(job, operator, counter).orElse(0);
         progress.logEvery(SECONDS_BETWEEN_REPORTS, () -> String.format("  %,d accesses taken", takenBefore + count));
         return count;
     }
