@@ -21,6 +21,7 @@ import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.regional.RedisRegionalCache;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ class TlsIT {
         return new ModelSidecar(List.of(ModelSidecar.EU_1), files);
     }
 
-    /** What PING is answered by a server with this identity. */
+    /** Returns the answer to PING of a server with this identity. A connection that ends without an answer throws, however the server has ended it. */
     private static String ping(ModelSidecar sidecar, SelfSigned server, Optional<SelfSigned> client) throws Exception {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
@@ -102,7 +103,9 @@ class TlsIT {
                 (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), sidecar.port())) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
-            return new String(socket.getInputStream().readNBytes(7), US_ASCII);
+            byte[] answer = new byte[7];
+            new DataInputStream(socket.getInputStream()).readFully(answer);
+            return new String(answer, US_ASCII);
         }
     }
 
