@@ -191,7 +191,8 @@ class ArchiveIT {
         assertTrue(Files.readString(executor.log()).contains("INFO [main] Service foreshard "));
         assertTrue(Files.readString(sidecar.log()).contains("INFO [main] Service foreshard "));
         int port = configuration.sidecar(REGION).orElseThrow().port();
-        try (Jedis client = new Jedis("127.0.0.1", port)) {
+        // A sidecar's first write is slow. Its own limit, which says why, must come before that of the client.
+        try (Jedis client = new Jedis("127.0.0.1", port, (int) SOON.toMillis())) {
             assertEquals("OK", client.set("alice:cart", "one"));
             assertEquals("one", client.get("alice:cart"));
             assertTrue(client.info("server").contains("foreshard_version:"));

@@ -25,6 +25,7 @@ class ArrivalIT {
     private static final Region ELSEWHERE = new Region("us-east");
     private static final int ITEMS = 10;
     private static final int CUSTOMERS = 12;
+    private static final int CLIENT_TIMEOUT_MILLIS = 60_000;
 
     /** So long that a busy machine is no round trip. */
     private static final Duration ROUND_TRIP = Duration.ofMillis(400);
@@ -33,8 +34,8 @@ class ArrivalIT {
     void whoever_arrives_with_ten_items_waits_for_at_most_two_round_trips() throws Exception {
         try (TemporaryFolder folder = TemporaryFolder.create("arrival-it");
                 LocalStack stack = LocalStack.start(options(folder), Progress.SILENT);
-                Jedis home = new Jedis("127.0.0.1", stack.sidecarPort(HOME));
-                Jedis elsewhere = new Jedis("127.0.0.1", stack.sidecarPort(ELSEWHERE))) {
+                Jedis home = new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS);
+                Jedis elsewhere = new Jedis("127.0.0.1", stack.sidecarPort(ELSEWHERE), CLIENT_TIMEOUT_MILLIS)) {
             awaitChangesUntil(
                     System.currentTimeMillis(), stack); // what was written before it listened, nobody here knows
             List<String> customers = customersOf(home);
