@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -96,12 +97,10 @@ class LimitsIT {
                 RawConnection other = connect()) {
             assertEquals("+OK\r\n", deaf.call("SET", "c:large", "x".repeat(MEBIBYTE)));
             send(deaf, "*2\r\n$3\r\nGET\r\n$7\r\nc:large\r\n".repeat(2000));
-            long until = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-            while (sidecar.plane.server().connections() > 1) {
-                assertTrue(System.nanoTime() < until, "still there");
+            Await.atMost(Duration.ofSeconds(10)).everyMillis(20).until("the end of the deaf connection", () -> {
                 assertEquals(PONG, other.call("PING"));
-                Thread.sleep(20);
-            }
+                return sidecar.plane.server().connections() <= 1;
+            });
         }
     }
 

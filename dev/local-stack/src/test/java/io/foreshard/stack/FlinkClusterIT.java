@@ -156,16 +156,13 @@ class FlinkClusterIT {
 
     private void awaitScores(KafkaConsumer<byte[], byte[]> consumer, int items) {
         RecordCodec<MobilityScore> codec = RecordCodec.of(MobilityScore.class);
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (firstScoresByItem.size() < items) {
-            assertTrue(
-                    System.nanoTime() < deadline,
-                    () -> firstScoresByItem.size() + " of " + items + " items are scored");
+        Await.atMost(PATIENCE).until(() -> "the scores of " + items + " items, not " + firstScoresByItem.size(), () -> {
             consumer.poll(Duration.ofMillis(200))
                     .forEach(message -> codec.tryDecode(message.value()).ifDecodedOrElse(this::take, rejected -> {
                         throw new AssertionError(rejected);
                     }));
-        }
+            return firstScoresByItem.size() >= items;
+        });
     }
 
     /** A repeat after a crash says the same of the same item. */

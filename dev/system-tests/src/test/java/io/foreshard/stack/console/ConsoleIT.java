@@ -19,6 +19,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.console.ConsoleServer;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Resources;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
@@ -322,12 +323,10 @@ class ConsoleIT {
         foreshard("policy", "set", "in-europe", "--customers", "eu-*", "--regions", "eu-west");
         Set<String> missing = Metrics.monitored();
         assertFalse(missing.isEmpty());
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!missing.isEmpty() && System.nanoTime() - deadline < 0) {
+        Await.atMost(PATIENCE).everyMillis(200).until(() -> "the metrics " + missing, () -> {
             missing.removeAll(Metrics.exportedBy(stack));
-            Thread.sleep(200);
-        }
-        assertEquals(Set.of(), missing);
+            return missing.isEmpty();
+        });
     }
 
     @Test

@@ -1,13 +1,13 @@
 package io.foreshard.stack.firstuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
@@ -46,7 +46,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -412,10 +411,6 @@ class ForwardingIT {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, () -> what + " did not come within " + PATIENCE);
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+        Await.atMost(PATIENCE).everyMillis(100).until(what, condition);
     }
 }

@@ -1,13 +1,13 @@
 package io.foreshard.stack.firstuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.Role;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -68,14 +68,12 @@ class HomesIT {
 
     /** A sidecar that has just started may not have heard from etcd for a while, or may hold an old report of a store that was not reached yet. */
     private void awaitLocalCustomers() {
-        long deadline = System.nanoTime() + SOON.toNanos();
         for (Region region : stack.configuration().regions()) {
-            List<String> keys;
-            do {
-                assertTrue(System.nanoTime() < deadline, "no customer is created in " + region);
-                keys = keys("warm-up-" + UUID.randomUUID());
+            Await.atMost(SOON).until("a customer who is created in " + region, () -> {
+                List<String> keys = keys("warm-up-" + UUID.randomUUID());
                 increment(region, keys);
-            } while (!keys.stream().allMatch(key -> ownersOf(key).equals(List.of(region))));
+                return keys.stream().allMatch(key -> ownersOf(key).equals(List.of(region)));
+            });
         }
     }
 

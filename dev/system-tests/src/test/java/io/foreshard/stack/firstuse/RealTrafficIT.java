@@ -1,13 +1,17 @@
 package io.foreshard.stack.firstuse;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.NginxServer;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
@@ -16,27 +20,39 @@ import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.Release;
 import io.foreshard.stack.StackOptions;
+import io.foreshard.stack.TopicTail;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
-/** The product's main job, on the stack of {@code scripts/stack up} with the shipped defaults: an ordinary log gets in, and a busy customer moves. */
+/**
+ * The product's main job, on the stack of {@code scripts/stack up} with the shipped defaults: an ordinary log gets in, and a busy customer moves. The tests
+ * share the stack, so each has customers of its own and breaks nothing.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RealTrafficIT {
 
     private static final Region HOME = new Region("us-east");
     private static final Region FAR = new Region("eu-west");
     private static final String ADDRESS_IN_FAR = "198.51.100.8";
+    private static final String COUNTER = "alice:visits";
     private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
     private static final Duration PROMISED = Duration.ofMinutes(1);
 
@@ -55,6 +71,7 @@ class RealTrafficIT {
     private TemporaryFolder folder;
     private LocalStack stack;
     private DirectStores stores;
+    private long acknowledged;
 
     private interface Request {
         void send() throws IOException, InterruptedException;
@@ -78,6 +95,32 @@ class RealTrafficIT {
         stores.close();
         stack.close();
         folder.close();
+    }
+
+    @Test
+    @Tag("essential")
+    @SuppressWarnings("try") // the tail only has to be open
+    void anItemMovesWithoutLosingAWriteAndItsAccessesAreAnalyzed() throws Exception {
+        Set<String> analyzed = ConcurrentHashMap.newKeySet();
+        try (Jedis america = connect(HOME);
+                Jedis europe = connect(FAR);
+                var runs = new TopicTail<>(
+                        stack.configuration(),
+                        Topic.ACCESS_RUNS,
+                        AccessRun.class,
+                        run -> analyzed.add(run.getCustomerId()))) {
+            await("the first write", () -> increment(america));
+            String target = foreshard("map", "get", COUNTER).contains("eu-west-1") ? "us-east-1" : "eu-west-1";
+            String unused = foreshard("migrate", COUNTER, "--to", target);
+            await(
+                    "the move",
+                    () -> increment(america) && foreshard("map", "get", COUNTER).contains(target));
+            await("a write after the move", () -> increment(europe));
+
+            assertEquals("OK", america.readwrite());
+            assertEquals(Long.toString(acknowledged), america.get(COUNTER));
+            await("the analyzer", () -> analyzed.contains("alice"));
+        }
     }
 
     @Test
@@ -114,21 +157,47 @@ class RealTrafficIT {
                 .findFirst()
                 .orElseThrow();
         String expected = ": the customer is in the control group";
-        long deadline = System.nanoTime() + AT_START.toNanos();
-        String printed = "";
-        while (!printed.contains(expected)) {
-            assertTrue(System.nanoTime() < deadline, printed);
+        AtomicReference<String> printed = new AtomicReference<>("");
+        Await.atMost(AT_START).until(() -> "'" + expected + "' in: " + printed.get(), () -> {
             sendJson(item, HOME);
             sendJson(item, FAR);
-            printed = Release.CURRENT
+            String output = Release.CURRENT
                     .foreshard(stack.configurationFile(), "ledger", "--why", item.customerId())
                     .output();
+            printed.set(output);
+            return output.contains(expected);
+        });
+    }
+
+    private Jedis connect(Region region) {
+        return new Jedis("127.0.0.1", stack.sidecarPort(region), CLIENT_TIMEOUT_MILLIS);
+    }
+
+    /** Returns whether the write was acknowledged; one that is refused has not happened. */
+    private boolean increment(Jedis sidecar) {
+        try {
+            assertEquals(acknowledged + 1, sidecar.incr(COUNTER));
+            acknowledged++;
+            return true;
+        } catch (JedisDataException refused) {
+            assertFalse(requireNonNull(refused.getMessage()).matches("(UNKNOWN|ERR) .*"), refused::toString);
+            return false;
         }
+    }
+
+    private String foreshard(String... words) {
+        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), words);
+        assertEquals(0, result.exitCode(), result.output());
+        return result.output();
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        Await.atMost(Duration.ofMinutes(2)).everyMillis(100).until(what, condition);
     }
 
     /** Returns an item of a customer who is not in the control group, written in the home region. */
     private ItemId createAtHome(String name) {
-        try (Jedis sidecar = new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS)) {
+        try (Jedis sidecar = connect(HOME)) {
             for (int n = 0; n < 100; n++) {
                 ItemId item = new ItemId(name + n, "cart");
                 if (!stack.configuration().controlGroup().contains(item.customerId())) {
@@ -144,17 +213,17 @@ class RealTrafficIT {
 
     private void repeatUntilMoved(ItemId item, Duration interval, Duration limit, Request request) throws Exception {
         long begin = System.nanoTime();
-        long next = begin;
-        while (!regionOf(item).equals(FAR)) {
-            assertTrue(System.nanoTime() - begin < limit.toNanos(), () -> item + " has not moved within " + limit);
-            if (System.nanoTime() >= next) {
-                next += interval.toNanos();
+        AtomicLong sent = new AtomicLong();
+        Await.atMost(limit).everyMillis(100).until("the move of " + item, () -> {
+            boolean hasMoved = regionOf(item).equals(FAR);
+            if (!hasMoved && System.nanoTime() - begin >= sent.get() * interval.toNanos()) {
+                sent.incrementAndGet();
                 request.send();
             }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
+            return hasMoved;
+        });
         System.out.println(item + " moved after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
-        try (Jedis sidecar = new Jedis("127.0.0.1", stack.sidecarPort(FAR), CLIENT_TIMEOUT_MILLIS)) {
+        try (Jedis sidecar = connect(FAR)) {
             assertEquals("three apples", sidecar.get(item.key()));
         }
     }

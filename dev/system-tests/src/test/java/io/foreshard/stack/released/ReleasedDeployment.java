@@ -4,19 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.foreshard.cli.Foreshard;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.KafkaServer;
-import io.foreshard.servers.LogTail;
 import io.foreshard.servers.PortLease;
 import io.foreshard.stack.PrometheusText;
 import java.io.IOException;
@@ -294,17 +293,7 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     void await(Supplier<String> what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() < deadline, () -> "waited in vain for " + what.get() + logs());
-            Thread.sleep(100);
-        }
-    }
-
-    private String logs() {
-        StringBuilder text = new StringBuilder();
-        services.forEach(service -> text.append('\n').append(LogTail.of(service.log(), 30)));
-        return text.toString();
+        Await.atMost(SOON).everyMillis(100).until(what, condition);
     }
 
     @Override

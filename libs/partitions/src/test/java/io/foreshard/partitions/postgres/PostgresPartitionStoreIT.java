@@ -16,6 +16,7 @@ import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.Programs;
@@ -28,10 +29,12 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -216,12 +219,9 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest {
                         "ALTER SYSTEM SET ssl = on",
                         "SELECT pg_reload_conf()"));
         // The server reloads in the background, and the first handshake of a JVM takes seconds on a busy machine.
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        String failure = failureWith(keys, "certified.pem", "certified");
-        while (!failure.isEmpty() && System.nanoTime() < deadline) {
-            failure = failureWith(keys, "certified.pem", "certified");
-        }
-        assertEquals("", failure);
+        Supplier<String> failure = () -> failureWith(keys, "certified.pem", "certified");
+        Await.atMost(Duration.ofSeconds(30))
+                .until(() -> "the login: " + failure.get(), () -> failure.get().isEmpty());
         String expired = failureWith(keys, "old.pem", "old");
         assertTrue(expired.contains("the certificate in " + keys.resolve("old.pem") + " is valid from"), expired);
         String missing = failureWith(keys, "none.pem", "certified");

@@ -12,6 +12,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PostgresOptions;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -124,16 +126,14 @@ class PostgresPoolIT {
             execute(pair, "CREATE TABLE written ()"); // a standby would refuse it
             first.kill();
             second.promote();
-            long deadline = System.nanoTime() + 20_000_000_000L;
-            boolean found = false;
-            while (!found) {
+            Await.atMost(Duration.ofSeconds(20)).until("a write at the promoted server", () -> {
                 try {
                     execute(pair, "CREATE TABLE IF NOT EXISTS written_later ()");
-                    found = true;
-                } catch (StoreException e) {
-                    assertTrue(System.nanoTime() < deadline, e.getMessage());
+                    return true;
+                } catch (StoreException notYet) {
+                    return false;
                 }
-            }
+            });
         }
     }
 

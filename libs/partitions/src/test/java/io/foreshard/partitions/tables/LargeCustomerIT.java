@@ -22,14 +22,15 @@ import io.foreshard.core.store.StoreCommand.Prepare;
 import io.foreshard.core.store.StoreCommand.Release;
 import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.servers.Await;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -252,13 +253,11 @@ class LargeCustomerIT {
         }
     }
 
-    private void awaitNoLog() throws SQLException {
+    private void awaitNoLog() {
         String left =
                 "SELECT FROM foreshard_tables.owner WHERE log IS NOT NULL UNION ALL SELECT FROM foreshard_tables.touched";
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!shops.rows(EU, left).isEmpty()) {
-            assertTrue(System.nanoTime() < deadline, "the log is still there");
-        }
+        Await.atMost(Duration.ofSeconds(20))
+                .until("the end of the log", () -> shops.rows(EU, left).isEmpty());
     }
 
     @Test
