@@ -52,7 +52,7 @@ final class TwoRegions implements AutoCloseable {
 
     static final List<PartitionId> AMERICAN = List.of(new PartitionId("us-1"), new PartitionId("us-2"));
     static final PartitionId EUROPEAN = new PartitionId("eu-1");
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final Map<String, ChildProcess> services = new LinkedHashMap<>();
@@ -123,6 +123,7 @@ final class TwoRegions implements AutoCloseable {
         return port;
     }
 
+    /** Starts the executor, and waits until it takes requests, so that its start does not use up a client's attempts. */
     void startExecutor() throws Exception {
         start(
                 "executor-1",
@@ -130,6 +131,7 @@ final class TwoRegions implements AutoCloseable {
                 configuration("executor-1", "us-east", 1),
                 "--id",
                 "executor-1");
+        await("the executor's share of the requests", () -> log("executor-1").contains("requests are taken from"));
     }
 
     private void start(String name, String mainClass, Path configuration, String... arguments) {
