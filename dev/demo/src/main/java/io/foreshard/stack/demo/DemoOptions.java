@@ -43,9 +43,9 @@ final class DemoOptions {
     @Option(
             names = "--trace",
             paramLabel = "FILE",
-            description = "Replay these accesses instead of the generated workload: a CSV with columns "
-                    + "timestamp_ms,customer_id,region,data_item and optionally operation, or JSON lines as "
-                    + "'scripts/foreshard tail access-logs' prints them; plain or .gz.")
+            description = "Replay these accesses instead of the generated workload. The log may have any format that "
+                    + "'scripts/foreshard whatif' reads without options, such as a CSV with the columns "
+                    + "timestamp_ms,customer_id,region,data_item and optionally operation.")
     Optional<Path> trace = Optional.empty();
 
     @Option(
@@ -61,7 +61,9 @@ final class DemoOptions {
     @Nullable
     Integer givenCustomers;
 
-    @Option(names = "--rate", description = "Accesses per second, on average (default: 250, with --tables 30).")
+    @Option(
+            names = "--rate",
+            description = "Accesses per second, on average (default: 250, with --tables 30). A trace is cut to fit.")
     @Nullable
     Integer givenRate;
 

@@ -26,6 +26,9 @@ final class DemoReport {
 
     private String lines() {
         line("%s%n", result.summary());
+        if (result.load().overloaded()) {
+            line("Stop other work on this machine, or ask less of it with a lower --rate.%n");
+        }
         if (result.tables() != null) {
             line("These figures count the pages that use the shop's tables, and not its wishlists.");
         }
@@ -35,7 +38,7 @@ final class DemoReport {
         placement("data follows every access", result.followLast());
         result.compared().forEach(other -> placement(other.policy() + ", in a run of its own", other.placement()));
         placement("optimum, which knows the future", result.optimum());
-        line("");
+        line("The optimum has the lowest cost of waiting and moving together, so another row can wait less.%n");
         moves();
         activity();
         DemoResult.Writes writes = result.writes();

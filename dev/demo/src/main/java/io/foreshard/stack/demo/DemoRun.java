@@ -178,8 +178,10 @@ final class DemoRun {
         Narrator narrator = new Narrator(example, startMillis, collector::moves, out::println);
         LongAdder sent = new LongAdder();
         Runnable progress = () -> out.printf(
-                "Replayed %d of %d accesses; %d moves so far%n", sent.sum(), accesses.size(), collector.committed());
-        out.println("Replaying, and watching the customer " + example.customerId());
+                "Replayed %d of %d accesses; %d moves so far%n",
+                sent.sum(), accesses.size(), collector.committedSince(startMillis));
+        out.println("Replaying, and watching the customer " + example.customerId()
+                + ". Minutes are compressed, and milliseconds are real.");
         try {
             var unused = timer.scheduleAtFixedRate(progress, PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
             return replayer.replay(accesses, start, seen -> {

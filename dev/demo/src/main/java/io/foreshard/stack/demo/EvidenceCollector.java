@@ -92,9 +92,11 @@ final class EvidenceCollector implements AutoCloseable {
         return new MoveObserved(item, target.map(Region::name).orElse("unknown"), "", "", 0, event.getEventTime(), 0);
     }
 
-    /** Migrations committed so far. */
-    synchronized long committed() {
-        return moves.values().stream().filter(MoveObserved::committed).count();
+    /** Counts the migrations that were committed at this event time or later. */
+    synchronized long committedSince(long fromMillis) {
+        return moves.values().stream()
+                .filter(move -> move.committed() && move.committedEventMillis() >= fromMillis)
+                .count();
     }
 
     /** Accesses logged between two event times. */

@@ -119,6 +119,7 @@ class DemoAnalysisTest {
                 result(DemoResult.Load.of(0.12, 0.02, 1)).summary());
         assertTrue(result(DemoResult.Load.of(0.28, 0.2, 1)).summary().startsWith("This machine was overloaded"));
         assertTrue(result(DemoResult.Load.of(0.28, 0.02, 9)).summary().startsWith("This machine was overloaded"));
+        assertTrue(DemoReport.terminal(result(DemoResult.Load.of(0.28, 0.2, 1))).contains("a lower --rate"));
     }
 
     @Test
