@@ -122,7 +122,7 @@ public final class AccessMapping {
             return Optional.of(Decoded.of(record));
         }
         List<Decoded<Map<String, String>>> inner = format.records(line.stripTrailing());
-        if (inner.size() > 1) {
+        if (inner.size() > 1 || hasSeveralRecords(line.stripTrailing(), format)) {
             return Optional.of(Decoded.rejected(
                     RejectionReason.UNKNOWN_ENCODING, "the envelope holds a batch of records; expected one line"));
         }
@@ -132,6 +132,15 @@ public final class AccessMapping {
         Map<String, String> all = new LinkedHashMap<>(fields.value());
         record.forEach(all::putIfAbsent);
         return Optional.of(Decoded.of(all));
+    }
+
+    /** Further lines that are no records, such as a stack trace, belong to the first. */
+    private static boolean hasSeveralRecords(String text, LineFormat format) {
+        return text.indexOf('\n') >= 0
+                && format.recordsOfLines(text).stream()
+                                .filter(Decoded.Value.class::isInstance)
+                                .count()
+                        > 1;
     }
 
     private Decoded<AccessEvent> access(

@@ -8,6 +8,7 @@ import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
 import io.foreshard.schemas.codec.SchemaSource;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ public final class AccessRecords {
 
     /** Kafka's own default limit. A batch of OpenTelemetry can be as large. */
     private static final int MAX_BYTES = 1 << 20;
+
+    /** The serializers of a schema registry put a zero and the number of the schema in front of a record. */
+    private static final int FRAME_BYTES = 5;
 
     private static final int REGION_FIELD =
             AccessEvent.getClassSchema().getField("region").pos();
@@ -60,13 +64,31 @@ public final class AccessRecords {
 
     /** Passes on each access of a record, or the reason why it is none. A record usually holds one; a header holds none, and a batch many. */
     public void read(String topic, byte[] value, Consumer<Decoded<AccessEvent>> out) {
-        if (mapping == null || !isText(value)) {
-            out.accept(ownRecord(value));
-        } else if (value.length > MAX_BYTES) {
+        if (mapping != null && isText(value)) {
+            readText(mapping, value, topics.get(topic), out);
+            return;
+        }
+        Decoded<AccessEvent> ownRecord = ownRecord(value);
+        if (mapping != null && ownRecord instanceof Decoded.Rejected && isFramedJson(value)) {
+            readText(mapping, Arrays.copyOfRange(value, FRAME_BYTES, value.length), topics.get(topic), out);
+        } else {
+            out.accept(ownRecord);
+        }
+    }
+
+    private static boolean isFramedJson(byte[] value) {
+        return value.length > FRAME_BYTES + 1
+                && value[0] == 0
+                && (value[FRAME_BYTES] == '{' || (value[FRAME_BYTES] == '[' && value[FRAME_BYTES + 1] == '{'));
+    }
+
+    private void readText(
+            AccessMapping mapping, byte[] value, @Nullable Region source, Consumer<Decoded<AccessEvent>> out) {
+        if (value.length > MAX_BYTES) {
             out.accept(Decoded.rejected(
                     RejectionReason.OVERSIZE, value.length + " bytes; a record of a log has at most " + MAX_BYTES));
         } else {
-            readLine(mapping, LogText.decode(value).stripTrailing(), topics.get(topic), out);
+            readLines(mapping, LogText.decode(value).stripTrailing(), source, out);
         }
     }
 
@@ -75,9 +97,9 @@ public final class AccessRecords {
         return value.length > 1 && value[0] != 0 && !(value[0] == (byte) 0xC3 && value[1] == 1);
     }
 
-    private void readLine(
-            AccessMapping mapping, String line, @Nullable Region source, Consumer<Decoded<AccessEvent>> out) {
-        for (Decoded<Map<String, String>> record : format.records(line)) {
+    private void readLines(
+            AccessMapping mapping, String text, @Nullable Region source, Consumer<Decoded<AccessEvent>> out) {
+        for (Decoded<Map<String, String>> record : format.recordsOfLines(text)) {
             record.ifDecodedOrElse(
                     fields -> mapping.map(fields, source).ifPresent(out),
                     rejected -> out.accept(Decoded.rejected(rejected.reason(), rejected.detail())));

@@ -101,6 +101,29 @@ public final class CsvFormat implements LineFormat {
         return Optional.of(fields);
     }
 
+    /** A line break inside quotes ends no row. If the quotes never close, they mean nothing, and each line is a row. */
+    @Override
+    public List<String> rows(String text) {
+        List<String> rows = new ArrayList<>();
+        List<String> open = new ArrayList<>();
+        for (String line : text.lines().toList()) {
+            boolean ends = open.isEmpty() != endsInQuotes(line);
+            open.add(line);
+            if (ends) {
+                String whole = String.join("\n", open);
+                rows.addAll(open.size() == 1 || unquoted(whole).isPresent() ? List.of(whole) : open);
+                open.clear();
+            }
+        }
+        rows.addAll(open);
+        return rows;
+    }
+
+    /** Whether a line has an odd number of quotes, so that it opens or closes a cell that has a line break. */
+    public static boolean endsInQuotes(String line) {
+        return line.indexOf('"') >= 0 && line.chars().filter(one -> one == '"').count() % 2 == 1;
+    }
+
     /** A shipper sends the header of each new file along, and files that were joined repeat it. */
     @Override
     public boolean isHeader(String line) {

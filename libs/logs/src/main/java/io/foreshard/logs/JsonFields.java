@@ -13,10 +13,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Flattens a JSON object into fields. Nested names are joined by dots, and an array stands for its first element, because that is how servers log
- * HTTP headers. Numbers keep their digits. Stateless.
+ * HTTP headers. An array of records is the exception: each of them is read. Numbers keep their digits. Stateless.
  */
 public final class JsonFields {
 
@@ -26,8 +30,11 @@ public final class JsonFields {
     private static final int MAX_FIELDS = 2000;
     private static final int MAX_DEPTH = 64;
 
-    /** Each record of a batch repeats the attributes of its resource, so the fields of all of them have a limit too. */
+    /** Each record of a batch repeats the fields of its wrapper, so the fields of all of them have a limit too. */
     private static final int MAX_FIELDS_PER_BATCH = 500_000;
+
+    private static final Pattern ARRAY_OF_OBJECTS = Pattern.compile("\\s*+\\[\\s*+(\\{|]\\s*+$)");
+    private static final Pattern NAME_OF_TIME = Pattern.compile("time|(^|\\.)(ts|date)$", Pattern.CASE_INSENSITIVE);
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -48,7 +55,12 @@ public final class JsonFields {
         return text.stripLeading().startsWith("{");
     }
 
-    /** Returns the one record that an object is, or all records of a batch of OpenTelemetry's logs. */
+    /** Whether the text begins as an object or an array of objects does. Many lines of text begin with a bracket too. */
+    static boolean isJson(String text) {
+        return isObject(text) || ARRAY_OF_OBJECTS.matcher(text).lookingAt();
+    }
+
+    /** Returns the one record that an object is, or all records of an array or a batch. */
     public static List<Decoded<Map<String, String>>> records(String json) {
         JsonNode root;
         try {
@@ -60,11 +72,74 @@ public final class JsonFields {
                     Decoded.rejected(RejectionReason.MALFORMED_JSON, "malformed JSON: " + LogText.quoted(reason)));
         }
         if (root.path("resourceLogs").isArray()) {
-            return openTelemetry(root.path("resourceLogs"));
+            return limited(openTelemetry(root.path("resourceLogs")));
         }
+        if (root.isArray()) {
+            return limited(root.valueStream().map(element -> element(element, "", Map.of())));
+        }
+        Optional<String> batch = batchIn(root);
+        if (batch.isEmpty()) {
+            return List.of(Decoded.of(fieldsExcept(root, null)));
+        }
+        String name = batch.get();
+        Map<String, String> shared = fieldsExcept(root, name);
+        return limited(root.path(name).valueStream().map(element -> element(element, name + '.', shared)));
+    }
+
+    /**
+     * Returns the field that holds the records, if an object is only their wrapper, as Azure and CloudTrail deliver them. That is so if it has nothing else,
+     * or if the time is in the records alone. An object with a time of its own is one access, whatever lists it has.
+     */
+    private static Optional<String> batchIn(JsonNode root) {
+        return root.propertyStream()
+                .filter(field -> field.getValue().path(0).isObject())
+                .filter(field -> root.size() == 1
+                        || hasTime(fieldsExcept(field.getValue().path(0), null)))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .filter(name -> !hasTime(fieldsExcept(root, name)));
+    }
+
+    private static boolean hasTime(Map<String, String> fields) {
+        return fields.keySet().stream().anyMatch(NAME_OF_TIME.asPredicate());
+    }
+
+    private static Map<String, String> fieldsExcept(JsonNode object, @Nullable String leftOut) {
         Map<String, String> fields = new LinkedHashMap<>();
-        root.properties().forEach(field -> flatten(field.getKey(), field.getValue(), fields));
-        return List.of(Decoded.of(fields));
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!field.getKey().equals(leftOut)) {
+                flatten(field.getKey(), field.getValue(), fields);
+            }
+        }
+        return fields;
+    }
+
+    /** A record keeps the name of its array in front of its fields, so that it cannot hide a field of the wrapper. */
+    private static Decoded<Map<String, String>> element(JsonNode element, String prefix, Map<String, String> shared) {
+        if (!element.isObject()) {
+            return Decoded.rejected(
+                    RejectionReason.MALFORMED_JSON,
+                    "an array of records holds " + LogText.quoted(element.toString()) + "; expected an object");
+        }
+        Map<String, String> fields = new LinkedHashMap<>(shared);
+        element.properties().forEach(field -> flatten(prefix + field.getKey(), field.getValue(), fields));
+        return Decoded.of(fields);
+    }
+
+    /** Returns the records of a batch, or one refusal if they have too many fields together. */
+    private static List<Decoded<Map<String, String>>> limited(Stream<Decoded<Map<String, String>>> batch) {
+        List<Decoded<Map<String, String>>> records = new ArrayList<>();
+        int[] total = {0};
+        boolean fits = batch.allMatch(record -> {
+            records.add(record);
+            total[0] += 1
+                    + (record instanceof Decoded.Value<Map<String, String>> fields
+                            ? fields.value().size()
+                            : 0);
+            return total[0] <= MAX_FIELDS_PER_BATCH;
+        });
+        String detail = "a batch of more than " + MAX_FIELDS_PER_BATCH + " fields; send smaller ones";
+        return fits ? records : List.of(Decoded.rejected(RejectionReason.OVERSIZE, detail));
     }
 
     private static void flatten(String name, JsonNode value, Map<String, String> fields) {
@@ -81,25 +156,16 @@ public final class JsonFields {
     }
 
     /** Each log record gets the attributes of its resource and its own, by their keys, and the fields {@code time} and {@code body}. */
-    private static List<Decoded<Map<String, String>>> openTelemetry(JsonNode resources) {
-        List<Decoded<Map<String, String>>> records = new ArrayList<>();
-        int total = 0;
-        for (JsonNode resource : resources) {
+    private static Stream<Decoded<Map<String, String>>> openTelemetry(JsonNode resources) {
+        return resources.valueStream().flatMap(resource -> {
             Map<String, String> shared = new LinkedHashMap<>();
             addAttributes("", resource.path("resource").path("attributes"), shared);
-            for (JsonNode scope : resource.path("scopeLogs")) {
-                for (JsonNode record : scope.path("logRecords")) {
-                    Map<String, String> fields = logRecord(record, shared);
-                    total += fields.size() + 1;
-                    if (total > MAX_FIELDS_PER_BATCH) {
-                        String detail = "a batch of more than " + MAX_FIELDS_PER_BATCH + " fields; send smaller ones";
-                        return List.of(Decoded.rejected(RejectionReason.OVERSIZE, detail));
-                    }
-                    records.add(Decoded.of(fields));
-                }
-            }
-        }
-        return records;
+            List<JsonNode> records = resource.path("scopeLogs")
+                    .valueStream()
+                    .flatMap(scope -> scope.path("logRecords").valueStream())
+                    .toList();
+            return records.stream().map(record -> Decoded.of(logRecord(record, shared)));
+        });
     }
 
     private static Map<String, String> logRecord(JsonNode record, Map<String, String> shared) {

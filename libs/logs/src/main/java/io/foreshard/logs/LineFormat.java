@@ -18,9 +18,9 @@ public interface LineFormat {
         return false;
     }
 
-    /** Returns the records in a line. JSON is recognized in every format, and a batch of OpenTelemetry holds several records. */
+    /** Returns the records in a line. JSON is recognized in every format, and its arrays and batches hold several records. */
     default List<Decoded<Map<String, String>>> records(String line) {
-        if (JsonFields.isObject(line)) {
+        if (JsonFields.isJson(line)) {
             return JsonFields.records(line);
         }
         if (isHeader(line)) {
@@ -31,6 +31,29 @@ public interface LineFormat {
                 .orElseGet(() -> Decoded.rejected(
                         RejectionReason.UNKNOWN_ENCODING,
                         "the line " + LogText.quoted(line) + " is not JSON, nor does it match accessLogs.format")));
+    }
+
+    /** Divides a text into the parts that {@link #records} takes. */
+    default List<String> rows(String text) {
+        return text.lines().toList();
+    }
+
+    /** Returns the records in a text that may have several lines, as the batch of a shipper has. JSON that is spread over lines stays in one piece. */
+    default List<Decoded<Map<String, String>>> recordsOfLines(String text) {
+        if (text.indexOf('\n') < 0) {
+            return records(text);
+        }
+        if (JsonFields.isJson(text)) {
+            List<Decoded<Map<String, String>>> whole = records(text);
+            boolean isRefused = whole.size() == 1 && whole.get(0) instanceof Decoded.Rejected;
+            if (!isRefused || !(text.contains("\n{") || text.contains("\n["))) {
+                return whole;
+            }
+        }
+        return (JsonFields.isJson(text) ? text.lines() : rows(text).stream())
+                .filter(row -> !row.isBlank())
+                .flatMap(row -> records(row.stripTrailing()).stream())
+                .toList();
     }
 
     /** @throws IllegalArgumentException if the mapping names no known format */

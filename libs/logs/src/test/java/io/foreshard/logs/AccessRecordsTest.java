@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +49,8 @@ class AccessRecordsTest {
     private static final String LINE =
             "198.51.100.8 - - [01/Jan/2026:01:00:00 +0100] \"POST /tenants/acme/cart?a=1 HTTP/1.1\" 200 5 \"-\" \"shop/1.0\"";
     private static final String ACCESS = "acme:* 2026-01-01T00:00:00Z eu-west WRITE";
+
+    private static final String TWO = "a:* 2026-01-01T00:00:00Z eu-west READ\nb:* 2026-01-01T00:00:00Z eu-west READ";
 
     @TempDir
     private Path folder = Path.of("");
@@ -134,6 +138,73 @@ class AccessRecordsTest {
         assertEquals(
                 "7:* 2026-01-01T00:00:00Z us-east READ\nb:* 2026-01-01T00:00:00Z us-east READ",
                 read("accessLogs: {customer: tenant}", batch));
+    }
+
+    @Test
+    void everyLineOfARecordIsCountedOrReported() throws IOException {
+        String other = LINE.replace("acme", "bolt");
+        String both = ACCESS + "\n" + ACCESS.replace("acme", "bolt");
+        assertEquals(both, read(NGINX, LINE + "\r\n\r\n" + other + "\n"));
+        assertEquals(
+                both + "\nUNKNOWN_ENCODING the line 'cut' is not JSON, nor does it match accessLogs.format",
+                read(NGINX, LINE + "\n" + other + "\ncut"));
+        String envelope = "{\"message\":\"" + (LINE + "\\n" + other).replace("\"", "\\\"") + "\"}";
+        assertTrue(read(NGINX + "  envelope: message", envelope)
+                .startsWith("UNKNOWN_ENCODING the envelope holds a batch"));
+    }
+
+    @Test
+    void aLineBreakInsideQuotesEndsNoRow() throws IOException {
+        String csv = "accessLogs: {format: csv, columns: [time, who, note, region], customer: who}";
+        assertEquals(
+                TWO,
+                read(csv, "time,who,note,region\n1767225600,a,\"x\ny\nz\",eu-west\n1767225600,b,5\" disk,eu-west"));
+    }
+
+    @Test
+    void jsonHoldsItsRecordsInLinesArraysOrBatches() throws IOException {
+        String yaml = "accessLogs: {customer: tenant}";
+        String a = "{\"time\":1767225600,\"tenant\":\"a\",\"region\":\"eu-west\"}";
+        String b = a.replace("\"a\"", "\"b\"");
+        assertEquals(TWO, read(yaml, a + "\n" + b));
+        assertEquals(TWO, read(yaml, "[" + a + "," + b + "]"));
+        assertEquals(TWO, read(yaml, "[\n" + a + ",\n" + b.replace(",", ",\n  ") + "\n]"));
+        assertEquals("", read(yaml, "[ ]"));
+        assertEquals(
+                TWO + "\nMALFORMED_JSON an array of records holds '7'; expected an object",
+                read(yaml, "[" + a + "," + b + ",7]"));
+        assertTrue(read(yaml, "{\"cut\n" + a + "\n" + b).matches("MALFORMED_JSON (?s).*\n\\Q" + TWO + "\\E"));
+
+        String inner = "accessLogs: {customer: records.tenant, time: records.time, region: %s}";
+        assertEquals(TWO, read(inner.formatted("records.region"), "{\"records\":[" + a + "," + b + "]}"));
+        assertEquals(TWO, read(inner.formatted("site"), "{\"site\":\"DUB\",\"records\":[" + a + "," + b + "]}"));
+    }
+
+    @Test
+    void anAccessWithAListInItIsOneAccess() throws IOException {
+        String json =
+                "{\"time\":1767225600,\"tenant\":\"a\",\"region\":\"eu-west\",\"hops\":[{\"time\":1},{\"time\":2}]}";
+        assertEquals("a:* 2026-01-01T00:00:00Z eu-west READ", read("accessLogs: {customer: tenant}", json));
+    }
+
+    @Test
+    void aLineOfTextMayBeginWithABracket() throws IOException {
+        String yaml = "accessLogs: {format: '[$time_iso8601] $who $region', customer: who}";
+        assertEquals(TWO, read(yaml, "[2026-01-01T00:00:00Z] a eu-west\n[2026-01-01T00:00:00Z] b eu-west"));
+    }
+
+    @Test
+    void theMappingAppliesInsideTheFrameOfASchemaRegistry() throws IOException {
+        String framed = "\0\0\0\0\7{\"time\":1767225600,\"tenant\":\"a\",\"region\":\"eu-west\"}";
+        assertEquals("a:* 2026-01-01T00:00:00Z eu-west READ", read("accessLogs: {customer: tenant}", framed));
+    }
+
+    @Test
+    void aBatchThatRepeatsAHugeWrapperIsRefused() throws IOException {
+        String wrapper =
+                IntStream.range(0, 1000).mapToObj(i -> "\"f" + i + "\":1,").collect(Collectors.joining());
+        String batch = "{" + wrapper + "\"records\":[{\"time\":1}" + ",{}".repeat(100_000) + "]}";
+        assertTrue(read("accessLogs: {customer: tenant}", batch).startsWith("OVERSIZE a batch of more than"));
     }
 
     @Test

@@ -181,6 +181,19 @@ class SampleLogsTest {
         assertEquals(CARTS, readCopy((table + table.lines().findFirst().orElseThrow()).getBytes(UTF_8), List.of()));
     }
 
+    @Test
+    void theZerosThatATruncationHasLeftAreSkipped() throws IOException {
+        String table = "\0".repeat(4097) + Files.readString(LOGS.resolve("plain-names.csv"));
+        assertEquals(CARTS, readCopy(table.getBytes(UTF_8), List.of()));
+    }
+
+    @Test
+    void everyRecordOfABatchIsRead() throws IOException {
+        String record = "{\"time\":\"2026-01-01T00:0%d:00Z\",\"tenant\":\"acme\",\"region\":\"%s\"}";
+        String batch = "{\"records\":[" + record.formatted(0, "us-east") + "," + record.formatted(1, "eu-west") + "]}";
+        assertEquals("0 acme:* us-east\n1 acme:* eu-west\n", readCopy(batch.getBytes(UTF_8), List.of()));
+    }
+
     private String readCopy(byte[] content, List<String> flags) throws IOException {
         return read(Files.write(folder.resolve("copy"), content), flags);
     }

@@ -29,7 +29,7 @@ final class CsvRows implements Rows {
         if (!columns.isEmpty()) {
             format = new CsvFormat(format.separator(), columns); // a server that restarts may log other fields
         } else if (!isEmpty(text)) {
-            format.records(endsInQuotes(text) ? withRestOfQuotes(text) : text)
+            format.records(CsvFormat.endsInQuotes(text) ? withRestOfQuotes(text) : text)
                     .forEach(fields -> rows.add(new Row(line, fields)));
         }
         return true;
@@ -39,15 +39,11 @@ final class CsvRows implements Rows {
         return text.chars().allMatch(one -> one == format.separator() || one == '"' || Character.isWhitespace(one));
     }
 
-    private static boolean endsInQuotes(String text) {
-        return text.indexOf('"') >= 0 && text.chars().filter(one -> one == '"').count() % 2 == 1;
-    }
-
     /** A line whose quotes make no sense is taken as it is, and the lines after it are rows of their own. */
     private String withRestOfQuotes(String text) throws IOException {
         List<String> following = lines.peek(MAX_LINES_PER_ROW);
         for (int count = 1; count <= following.size(); count++) {
-            if (endsInQuotes(following.get(count - 1))) {
+            if (CsvFormat.endsInQuotes(following.get(count - 1))) {
                 String whole = text + '\n' + String.join("\n", following.subList(0, count));
                 if (format.unquoted(whole).isEmpty()) {
                     return text;

@@ -66,10 +66,21 @@ final class Lines implements Closeable {
             InputStream bytes = start.startsWith(GZIP)
                     ? new BufferedInputStream(new GZIPInputStream(packed, BUFFER), BUFFER)
                     : packed;
+            skipHole(bytes);
             return new Lines(bytes, charset(firstBytes(bytes)));
         } catch (IOException | RuntimeException e) {
             packed.close();
             throw e;
+        }
+    }
+
+    /** If a log is truncated while its server keeps writing at the old position, it begins with zeros. No text begins with four of them, in any encoding. */
+    private static void skipHole(InputStream bytes) throws IOException {
+        if (firstBytes(bytes).equals("00000000")) {
+            do {
+                bytes.mark(1);
+            } while (bytes.read() == 0);
+            bytes.reset();
         }
     }
 
