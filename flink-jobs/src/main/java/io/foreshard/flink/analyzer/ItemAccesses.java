@@ -17,6 +17,9 @@ final class ItemAccesses {
     /** No distance explains a longer wait, and the sum of many stays far from overflowing. */
     private static final long MAX_LATENCY_MICROS = 60_000_000;
 
+    /** The servers of one region log slightly out of order. An access that is older by more than this begins a segment, so that it does not pass for a recent one. */
+    private static final long MAX_JITTER_MILLIS = 1000;
+
     private final String customerId;
     private final String itemId;
     private List<AccessSegment> earlier = List.of();
@@ -65,7 +68,9 @@ final class ItemAccesses {
 
     /** Adds a single access that came later. */
     void add(ItemAccesses next) {
-        if (region.equals(next.region) && windowEndMillis == next.windowEndMillis && !isEmpty()) {
+        boolean follows =
+                windowEndMillis == next.windowEndMillis && next.firstMillis >= firstMillis - MAX_JITTER_MILLIS;
+        if (region.equals(next.region) && follows && !isEmpty()) {
             lastMillis = Math.max(lastMillis, next.lastMillis);
             reads += next.reads;
             writes += next.writes;

@@ -30,7 +30,7 @@ import java.util.Optional;
  *
  * <p>For each access, call {@link #closeWindows} up to the window of the watermark, and then {@link #onAccess}. Call {@link #assess} when the returned facts
  * require it, and when windows end. Windows may be closed as late as the next access, because any number of empty ones is cheap. An access in a closed window
- * corrects that window.
+ * corrects that window. Accesses may come in any order: all count as demand, and {@link RunTracker} says which of them form runs.
  */
 public final class ItemAnalyzer {
 
@@ -102,7 +102,7 @@ public final class ItemAnalyzer {
             state.begin(region, series);
         }
         boolean newItem = state.accesses == 0;
-        Optional<RunChange> run = advanceRun(state, accesses);
+        List<RunChange> runs = state.runs.add(accesses);
         List<Anomaly> anomalies = alarms.access(
                 state.watch,
                 new ItemAlarms.Accesses(
@@ -115,7 +115,15 @@ public final class ItemAnalyzer {
                 population.alarms(),
                 () -> forecaster(region).next(series));
         state.accesses += accesses.count();
-        return new AccessFacts(newItem, false, run, anomalies);
+        return new AccessFacts(newItem, false, runs, anomalies);
+    }
+
+    /**
+     * Returns what is to be published about the accesses that were waiting for another region's log, and need not wait beyond this event time. Later accesses
+     * release them too, so this only matters to an item that has fallen silent. Call it when a window ends.
+     */
+    public List<RunChange> releaseRuns(ItemState state, long eventTimeMillis) {
+        return state.runs.release(eventTimeMillis);
     }
 
     /**
@@ -125,7 +133,11 @@ public final class ItemAnalyzer {
      * @param remote whether they came from another region than the home's
      */
     public Optional<RunChange> progress(ItemState state, Accesses accesses, boolean remote) {
-        Run previous = state.previousRun;
+        Run run = state.currentRun().orElseThrow();
+        if (!run.region().equals(accesses.region()) || accesses.lastMillis() > run.lastMillis()) {
+            return Optional.empty(); // they were late, or are waiting for another region's log
+        }
+        Run previous = state.runs.previous().orElse(null);
         if (!remote && (previous == null || accesses.lastMillis() - previous.lastMillis() > RunChange.SHARED_MILLIS)) {
             return Optional.empty();
         }
@@ -135,14 +147,13 @@ public final class ItemAnalyzer {
         long before = count - accesses.count();
         long milestone = Run.milestoneOf(count);
         return before <= 0 || (remote && milestone > before)
-                ? Optional.of(new RunChange(
-                        requireNonNull(state.run), Optional.ofNullable(previous), "at" + window + "." + milestone))
+                ? Optional.of(new RunChange(run, Optional.ofNullable(previous), "at" + window + "." + milestone))
                 : Optional.empty();
     }
 
     /** Returns the least score that the item's present run gives it; 0 if the run is at home or older than the horizon. */
     public double scoreOfRun(ItemState state, Region home, Topology topology, long asOfMillis) {
-        Run run = state.run;
+        Run run = state.currentRun().orElse(null);
         boolean counts = run != null
                 && topology.contains(run.region())
                 && asOfMillis - run.lastMillis() < horizonHours() * HOUR_MILLIS;
@@ -338,21 +349,5 @@ public final class ItemAnalyzer {
         if (series.nextWindow() < oldest) {
             forecaster(region).close(series, oldest, closed -> false);
         }
-    }
-
-    private static Optional<RunChange> advanceRun(ItemState state, Accesses accesses) {
-        Run run = state.run;
-        if (run != null && run.region().equals(accesses.region())) {
-            Run extended = run.extended(accesses);
-            state.run = extended;
-            return extended.milestone() > run.milestone()
-                    ? Optional.of(new RunChange(extended, Optional.ofNullable(state.previousRun)))
-                    : Optional.empty();
-        }
-        Run begun = new Run(
-                accesses.region(), accesses.firstMillis(), accesses.lastMillis(), accesses.count(), accesses.writes());
-        state.previousRun = run;
-        state.run = begun;
-        return Optional.of(new RunChange(begun, Optional.ofNullable(run)));
     }
 }

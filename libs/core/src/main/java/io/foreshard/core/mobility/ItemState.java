@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All that is kept of one item: a demand series for each region that asked for it, and its runs. Changed by
@@ -19,22 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ItemState {
 
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
+
+    /** The version of release 0.3. */
+    private static final int WITHOUT_BUFFER = 3;
 
     /** The version of the releases 0.1 and 0.2. */
     private static final int WITHOUT_PRICE = 2;
 
-    private static final int MAX_REGIONS = 1024;
+    static final int MAX_REGIONS = 1024;
 
     /** Ordered by name: then sums are the same after a restore. */
     final SortedMap<Region, DemandSeries> series = new TreeMap<>();
 
-    @Nullable
-    Run run;
-
-    @Nullable
-    Run previousRun;
-
+    final RunTracker runs = new RunTracker();
     ItemWatch watch = new ItemWatch();
     final AccessPrice price = new AccessPrice();
     long accesses;
@@ -45,9 +42,9 @@ public final class ItemState {
     /** The state of an item that was never accessed. */
     public ItemState() {}
 
-    /** The run that the latest access belongs to, absent before the first access. */
+    /** The latest run, absent before the first access. */
     public Optional<Run> currentRun() {
-        return Optional.ofNullable(run);
+        return runs.current();
     }
 
     /** Accesses since the first one. */
@@ -72,7 +69,7 @@ public final class ItemState {
 
     /** Event time of the latest access, ms; empty before the first. */
     public Optional<Long> lastAccessMillis() {
-        return currentRun().map(Run::lastMillis);
+        return currentRun().map(run -> runs.latestMillis());
     }
 
     /** Returns for each region that has asked for the item its accesses in so many windows, beginning with the given one. */
@@ -115,8 +112,7 @@ public final class ItemState {
         PackedOutput out = new PackedOutput();
         out.bits(VERSION, 8);
         out.varint(accesses);
-        writeRun(out, run);
-        writeRun(out, previousRun);
+        runs.writeTo(out);
         out.varint(series.size());
         series.forEach((region, demand) -> {
             out.text(region.name());
@@ -135,43 +131,21 @@ public final class ItemState {
     public static ItemState fromBytes(byte[] bytes) {
         PackedInput in = new PackedInput(bytes);
         long version = in.bits(8);
-        if (version != VERSION && version != WITHOUT_PRICE) {
+        if (version < WITHOUT_PRICE || version > VERSION) {
             throw new IllegalArgumentException("item state of version " + version + ": expected " + VERSION);
         }
         ItemState state = new ItemState();
         state.accesses = in.varint();
-        state.run = readRun(in);
-        state.previousRun = readRun(in);
+        state.runs.readFrom(in, version > WITHOUT_BUFFER);
         int regions = in.count(MAX_REGIONS);
         for (int i = 0; i < regions; i++) {
             Region region = new Region(in.text());
             state.series.put(region, DemandSeries.readFrom(in));
         }
         state.watch = ItemWatch.readFrom(in, state.series.keySet());
-        if (version == VERSION) {
+        if (version > WITHOUT_PRICE) {
             state.price.readFrom(in);
         }
         return state;
-    }
-
-    private static void writeRun(PackedOutput out, @Nullable Run run) {
-        out.flag(run != null);
-        if (run != null) {
-            out.text(run.region().name());
-            out.signedVarint(run.startMillis());
-            out.varint(run.lastMillis() - run.startMillis());
-            out.varint(run.length());
-            out.varint(run.writes());
-        }
-    }
-
-    private static @Nullable Run readRun(PackedInput in) {
-        if (!in.flag()) {
-            return null;
-        }
-        Region region = new Region(in.text());
-        long start = in.signedVarint();
-        long last = start + in.varint();
-        return new Run(region, start, last, in.varint(), in.varint());
     }
 }

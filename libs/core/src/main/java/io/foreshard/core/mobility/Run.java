@@ -1,6 +1,9 @@
 package io.foreshard.core.mobility;
 
 import io.foreshard.core.Region;
+import io.foreshard.core.window.PackedInput;
+import io.foreshard.core.window.PackedOutput;
+import java.util.Optional;
 
 /**
  * A stretch of successive accesses of one item from one region. Immutable.
@@ -13,10 +16,62 @@ import io.foreshard.core.Region;
  */
 public record Run(Region region, long startMillis, long lastMillis, long length, long writes) {
 
+    static Run of(Accesses accesses) {
+        return new Run(
+                accesses.region(), accesses.firstMillis(), accesses.lastMillis(), accesses.count(), accesses.writes());
+    }
+
     /** This run with more accesses of its region. */
-    Run extended(Accesses more) {
-        long last = Math.max(lastMillis, more.lastMillis());
-        return new Run(region, startMillis, last, length + more.count(), writes + more.writes());
+    Run extended(Run more) {
+        long last = Math.max(lastMillis, more.lastMillis);
+        return new Run(region, startMillis, last, length + more.length, writes + more.writes);
+    }
+
+    /** Returns whether another region was using the item at the same time. To begin in the millisecond in which the other ends is no overlap. */
+    boolean overlaps(Run other) {
+        return !region.equals(other.region) && startMillis < other.lastMillis && other.startMillis < lastMillis;
+    }
+
+    /** Returns the accesses up to and including an event time. Only the first and the last time are known, so the others are taken to lie evenly between them. */
+    Optional<Run> upTo(long millis) {
+        long count = countUpTo(millis);
+        return count == 0
+                ? Optional.empty()
+                : Optional.of(new Run(region, startMillis, timeOf(count - 1), count, writesAmong(count)));
+    }
+
+    /** Returns the accesses that {@link #upTo} leaves out. */
+    Optional<Run> after(long millis) {
+        long count = countUpTo(millis);
+        return count == length
+                ? Optional.empty()
+                : Optional.of(new Run(
+                        region,
+                        Math.max(millis + 1, timeOf(count)),
+                        lastMillis,
+                        length - count,
+                        writes - writesAmong(count)));
+    }
+
+    private long countUpTo(long millis) {
+        if (millis < startMillis) {
+            return 0;
+        }
+        if (millis >= lastMillis) {
+            return length;
+        }
+        double share = (double) (millis - startMillis) / (lastMillis - startMillis);
+        return Math.min(length - 1, (long) (share * (length - 1)) + 1);
+    }
+
+    private long timeOf(long index) {
+        return index == length - 1
+                ? lastMillis
+                : startMillis + Math.round((double) (lastMillis - startMillis) * index / (length - 1));
+    }
+
+    private long writesAmong(long count) {
+        return Math.round((double) writes * count / length);
     }
 
     /** The largest Fibonacci number that this run reached: a run is published with each new one. */
@@ -34,5 +89,20 @@ public record Run(Region region, long startMillis, long lastMillis, long length,
             b = next;
         }
         return a;
+    }
+
+    void writeTo(PackedOutput out) {
+        out.text(region.name());
+        out.signedVarint(startMillis);
+        out.varint(lastMillis - startMillis);
+        out.varint(length);
+        out.varint(writes);
+    }
+
+    static Run readFrom(PackedInput in) {
+        Region region = new Region(in.text());
+        long start = in.signedVarint();
+        long last = start + in.varint();
+        return new Run(region, start, last, in.varint(), in.varint());
     }
 }

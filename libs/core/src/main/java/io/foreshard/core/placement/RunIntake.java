@@ -13,15 +13,15 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
     /** Returns whether the record held anything new. */
     boolean take(ItemPlacement item, RunObservation run, long nowMillis) {
         RunProgress progress = item.run;
-        if (progress.known() && run.start().toEpochMilli() < progress.startMillis()) {
+        long start = run.start().toEpochMilli();
+        long last = run.lastAccess().toEpochMilli();
+        if (progress.hasPassed(start, last)) {
             return false;
         }
         item.price.measureAccess(run.roundTripsPerAccess());
         reclassify(item);
         run.previous().ifPresent(previous -> finish(item, previous, nowMillis));
         int region = item.touch(run.region(), nowMillis);
-        long start = run.start().toEpochMilli();
-        long last = run.lastAccess().toEpochMilli();
         boolean same = progress.isSameRun(region, start);
         if (same && run.length() <= progress.length()) {
             return false;
@@ -29,10 +29,13 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (same) {
             grow(item, new Growth(region, progress.length(), run.length(), progress.lastMillis(), last));
         } else {
+            // The analyzers of the releases up to 0.3 began a run with an access of any age, and such runs are in
+            // stored state.
+            long begin = progress.known() ? Math.max(start, progress.lastMillis()) : start;
             if (progress.known()) {
-                item.timetable.add(new Timetable.Pause(progress.region(), region, progress.lastMillis(), start));
+                item.timetable.add(new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));
             }
-            growFromStart(item, new Growth(region, 0, run.length(), start, last));
+            growFromStart(item, new Growth(region, 0, run.length(), Math.min(begin, last), last));
         }
         progress.set(region, start, last, run.length());
         return true;
@@ -43,7 +46,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         RunProgress progress = item.run;
         long start = previous.start().toEpochMilli();
         long end = previous.end().toEpochMilli();
-        if (progress.known() && start < progress.startMillis()) {
+        if (progress.hasPassed(start, end)) {
             return;
         }
         int region = item.touch(previous.region(), nowMillis);

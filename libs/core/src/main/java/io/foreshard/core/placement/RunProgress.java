@@ -45,6 +45,12 @@ final class RunProgress {
         return region == otherRegion && startMillis == otherStartMillis;
     }
 
+    /** Returns whether the record of a run is older than what is known. A run that began before the current one, but has outlasted it, is news. */
+    boolean hasPassed(long otherStartMillis, long otherLastMillis) {
+        return known()
+                && (otherLastMillis < lastMillis || (otherLastMillis == lastMillis && otherStartMillis < startMillis));
+    }
+
     void set(int newRegion, long newStartMillis, long newLastMillis, long newLength) {
         region = newRegion;
         startMillis = newStartMillis;
