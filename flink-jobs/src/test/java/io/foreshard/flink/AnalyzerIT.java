@@ -13,6 +13,7 @@ import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.SharedKafka;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -79,6 +80,42 @@ class AnalyzerIT {
             assertEquals("access-pattern-analyzer", malformed.getRejectedBy());
             assertTrue(malformed.getOffset() >= 0);
             assertEquals(JobStatus.RUNNING, flink.status(job));
+            flink.cancel(job);
+        }
+    }
+
+    @Test
+    void aLateAccessCountsAsLongAsTheHistoryHoldsItsWindow() throws Exception {
+        try (TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "late.", Map.of(Topic.ACCESS_LOGS, 1));
+                var scores = topics.tail(Topic.MOBILITY_SCORES, MobilityScore.class);
+                var letters = topics.tail(Topic.DEAD_LETTERS, DeadLetter.class)) {
+            JobID job = submit(topics, Map.of());
+            long now = System.currentTimeMillis();
+            long day = Duration.ofDays(1).toMillis();
+            // Once such a line is refused, event time has reached the present.
+            Eventually.holds(
+                    SECONDS.multipliedBy(3),
+                    () -> {
+                        topics.write(Topic.ACCESS_LOGS, null, line("bob", "cart", now, "eu-west"));
+                        topics.write(Topic.ACCESS_LOGS, null, line("old", "cart", now - 43 * day, "eu-west"));
+                        return !letters.read().isEmpty();
+                    },
+                    () -> "a dead letter");
+
+            // Anna's home is us-east, so her latest access is remote and brings a score.
+            for (long age : List.of(41 * day, day, day / 12, 0L)) {
+                topics.write(Topic.ACCESS_LOGS, null, line("anna", "cart", now - age, "eu-west"));
+            }
+
+            Eventually.holds(
+                    SECONDS,
+                    () -> scores.read().stream()
+                            .anyMatch(score -> score.getCustomerId().equals("anna") && score.getAccesses() == 4),
+                    () -> "a score that rests on the late accesses: " + scores.read());
+            for (DeadLetter letter : letters.read()) {
+                assertEquals("TOO_LATE", letter.getReason());
+                assertTrue(UTF_8.decode(letter.getValue()).toString().contains("\"old\""), letter::toString);
+            }
             flink.cancel(job);
         }
     }

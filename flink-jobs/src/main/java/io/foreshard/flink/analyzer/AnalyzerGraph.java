@@ -100,7 +100,8 @@ public final class AnalyzerGraph {
                 .timedBy(
                         AccessEvent::getTimestamp,
                         settings.analyzer().lateness(),
-                        settings.analyzer().window());
+                        settings.analyzer().window(),
+                        settings.correctableFor());
     }
 
     private static AccessLogConfiguration mapping(ForeshardConfiguration configuration) {

@@ -73,6 +73,22 @@ public record AnalyzerSettings(
                 > Math.max(window, timeScale.toEventDuration(MIN_BACKLOG).toMillis());
     }
 
+    /** Returns for how long after its end a window takes late accesses. The history also holds the windows that are open, which reach as far as accesses may. */
+    Duration correctableFor() {
+        Duration open = analyzer.lateness()
+                .plus(futureTolerance())
+                .plus(analyzer.window().multipliedBy(2));
+        Duration closed =
+                analyzer.window().multipliedBy(options().historyWindows()).minus(open);
+        return closed.isNegative() ? Duration.ZERO : closed;
+    }
+
+    /** Returns the clock time after which an access is too late in any case. In silence, event time trails the clock by the bound of catching up. */
+    Duration takesAccessesFor() {
+        return timeScale.toClockDuration(
+                analyzer.window().multipliedBy(options().historyWindows()).plus(analyzer.catchUpBound()));
+    }
+
     /** Windows after which a score is published again even if nothing changed, at least one. */
     public int refreshWindows() {
         return AnalyzerModel.refreshWindows(analyzer);

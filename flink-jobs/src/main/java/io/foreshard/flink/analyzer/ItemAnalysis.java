@@ -65,7 +65,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         profiles = RegionProfiles.restore(profileState.get(), instance());
         directives = new Directives(context.getOperatorStateStore(), settings);
         evaluation = new ItemEvaluation(directives.settings(), profiles);
-        erasures = new Erasures(context.getOperatorStateStore());
+        erasures = new Erasures(context.getOperatorStateStore(), settings.takesAccessesFor());
     }
 
     @Override

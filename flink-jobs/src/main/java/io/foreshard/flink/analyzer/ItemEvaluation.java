@@ -66,22 +66,41 @@ final class ItemEvaluation {
 
     /** Counts accesses in the order in which they came, and publishes what they showed. */
     void onAccesses(ItemContext item, List<AccessSegment> segments) {
-        if (item.moment().watermarkKnown()) {
-            closeWindows(item, windows.indexOf(item.moment().watermark() + 1));
-        }
+        closePassedWindows(item);
         RunMilestones runs = new RunMilestones(item);
+        boolean afterOld = false;
         for (AccessSegment segment : segments) {
+            boolean old = isOld(segment, item.moment());
+            if (afterOld && !old) {
+                closePassedWindows(item); // old accesses may have begun a series
+            }
+            afterOld = old;
             onSegment(item, segment, runs);
         }
         runs.publish();
     }
 
+    private void closePassedWindows(ItemContext item) {
+        if (item.moment().watermarkKnown()) {
+            closeWindows(item, windows.indexOf(item.moment().watermark() + 1));
+        }
+    }
+
+    private boolean isOld(AccessSegment segment, Moment moment) {
+        return settings.isBacklog(segment.lastMillis(), moment.now());
+    }
+
     /**
      * Whether accesses are so old, or begin with accesses so old, that no reader waits for what they show: they are counted when their windows end.
-     * Recent ones among them are judged after those windows, whose ends follow immediately.
+     * Recent ones among them are judged after those windows, whose ends follow immediately. If event time has reached the present, the next end is far
+     * away, so recent accesses do not wait behind late ones.
      */
     boolean isBacklog(List<AccessSegment> segments, Moment moment) {
-        return settings.isBacklog(segments.get(0).lastMillis(), moment.now());
+        if (!isOld(segments.get(0), moment)) {
+            return false;
+        }
+        boolean isLive = moment.watermarkKnown() && !settings.isBacklog(moment.watermark(), moment.now());
+        return !isLive || segments.stream().allMatch(segment -> isOld(segment, moment));
     }
 
     /** Whether an item was stored when the configured window was shorter: by the numbers of its windows, all accesses from now on are too old to count. */
@@ -135,7 +154,7 @@ final class ItemEvaluation {
         Optional<Region> home = topology.regionOf(item.home().partition());
         boolean remote = home.isPresent() && !home.get().equals(region);
         // A backlog's accesses may have gone to another home, and the score at the end of their window is enough.
-        boolean recent = !settings.isBacklog(segment.lastMillis(), item.moment().now());
+        boolean recent = !isOld(segment, item.moment());
         AccessSegment.Answers answers = segment.answers();
         if (remote && answers.byLocalHome()) {
             // The map is behind the sidecar. A new customer's first write often overtakes the entry of its home, and
@@ -149,7 +168,7 @@ final class ItemEvaluation {
                     .measure(answers.timed(), meanMillis, remote ? topology.roundTripMillis(home.get(), region) : 0);
         }
         Optional<RunChange> run = facts.run().or(() -> analyzer.progress(item.state(), accesses, remote));
-        run.ifPresent(runs::changed);
+        (facts.runs().isEmpty() ? run.stream().toList() : facts.runs()).forEach(runs::changed);
         if ((recent && facts.newItem()) || !facts.anomalies().isEmpty()) {
             publish(item, facts, segment);
         } else if (recent && remote && run.isPresent()) {
@@ -238,6 +257,9 @@ final class ItemEvaluation {
         List<AccessSegment> pending = item.tracked().takePending(windowEndMillis + windows.millis());
         List<Anomaly> anomalies = new ArrayList<>(countInOrder(item, pending));
         anomalies.addAll(closeWindows(item, windows.indexOf(windowEndMillis)));
+        RunMilestones released = new RunMilestones(item);
+        analyzer.releaseRuns(item.state(), windowEndMillis + latenessMillis).forEach(released::changed);
+        released.publish();
         Moment moment = item.moment();
         if (lags(windowEndMillis, moment)) {
             item.metrics().suppressed.inc();

@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers for a day which customers were erased. Topics overtake each other, so records from before an erasure can arrive after it, and they must not bring
+ * Remembers for a day or longer which customers were erased. Topics overtake each other, so records from before an erasure can arrive after it, and they must not bring
  * the customer back. Only hashes of the ids are kept. Not thread-safe.
  */
 public final class Erasures {
 
-    /** Clock time. */
+    /** The least clock time for which an erasure is remembered. */
     static final Duration MEMORY = Duration.ofDays(1);
 
     /** These take 2.4 MB in a checkpoint. Beyond that the oldest are forgotten early, since their records are the least likely to be still on their way. */
@@ -34,6 +34,7 @@ public final class Erasures {
     /** The oldest come first. */
     private final Map<Long, Erasure> byHash = new LinkedHashMap<>();
 
+    private final long memoryMillis;
     private long forgottenEarly;
 
     /**
@@ -42,8 +43,18 @@ public final class Erasures {
      */
     private record Erasure(long eventMillis, long forgottenAtMillis) {}
 
-    /** Every instance restores the erasures of all, since customers are shared out anew when the parallelism changes. */
+    /** Creates erasures for a job that reads only what other jobs have written. */
     public Erasures(OperatorStateStore store) throws Exception {
+        this(store, MEMORY);
+    }
+
+    /**
+     * Every instance restores the erasures of all, since customers are shared out anew when the parallelism changes.
+     *
+     * @param lateness the clock time for which the job still takes a record
+     */
+    public Erasures(OperatorStateStore store, Duration lateness) throws Exception {
+        memoryMillis = Math.max(MEMORY.toMillis(), lateness.toMillis());
         state = store.getUnionListState(
                 new ListStateDescriptor<>("erasures", PrimitiveArrayTypeInfo.LONG_PRIMITIVE_ARRAY_TYPE_INFO));
         Map<Long, Erasure> restored = new HashMap<>();
@@ -58,7 +69,7 @@ public final class Erasures {
     }
 
     public void add(String customerId, long eventMillis, long clockMillis) {
-        put(StableHash.of(customerId), new Erasure(eventMillis, clockMillis + MEMORY.toMillis()));
+        put(StableHash.of(customerId), new Erasure(eventMillis, clockMillis + memoryMillis));
     }
 
     private void put(long hash, Erasure erasure) {
@@ -88,7 +99,7 @@ public final class Erasures {
     public void snapshot(long clockMillis) throws Exception {
         if (forgottenEarly > 0) {
             LOG.warn(
-                    "{} erasures were forgotten within a day, because a task remembers only the latest {}",
+                    "{} erasures were forgotten early, because a task remembers only the latest {}",
                     forgottenEarly,
                     MAX_ERASURES);
             forgottenEarly = 0;

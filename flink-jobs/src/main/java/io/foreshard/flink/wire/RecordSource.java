@@ -61,8 +61,14 @@ public record RecordSource<T extends SpecificRecord>(
 
     /** This source with event time in windows; a record is too late when event time has reached the end of its window. */
     public RecordSource<T> timedBy(RecordTime<T> time, Duration disorder, Duration window) {
+        return timedBy(time, disorder, window, Duration.ZERO);
+    }
+
+    /** This source with event time in windows; a record is too late when event time is this {@code grace} beyond the end of its window. */
+    public RecordSource<T> timedBy(RecordTime<T> time, Duration disorder, Duration window, Duration grace) {
         long millis = window.toMillis();
-        RecordTime<T> closing = record -> (Math.floorDiv(time.of(record), millis) + 1) * millis;
+        long graceMillis = grace.toMillis();
+        RecordTime<T> closing = record -> (Math.floorDiv(time.of(record), millis) + 1) * millis + graceMillis;
         return new RecordSource<>(type, topic, furtherTopics, decoding, new Timing<>(time, disorder, closing));
     }
 }

@@ -113,6 +113,18 @@ class QueriesHarnessTest {
     }
 
     @Test
+    void aLogThatIsWeeksLateDoesNotBringAnErasedCustomerBack() throws Exception {
+        try (AnalysisHarness harness = used(AnalysisHarness.open(DEFAULTS))) {
+            harness.ask(ERASE, "alice");
+            var unused = harness.reach(START + 40 * 24 * HOUR).snapshot();
+
+            harness.access("alice", "doc", "eu-west", START + HOUR);
+
+            assertEquals(0, harness.stateEntries());
+        }
+    }
+
+    @Test
     void anErasureOutlastsARestartAndSparesLaterAccessesAndOtherCustomers() throws Exception {
         long erased = START + 2 * HOUR + 10;
         try (AnalysisHarness harness = used(AnalysisHarness.open(DEFAULTS))) {

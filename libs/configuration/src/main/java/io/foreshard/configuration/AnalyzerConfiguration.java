@@ -17,7 +17,10 @@ public record AnalyzerConfiguration(
                         "How far ahead demand is forecast: a multiple of the window. More than 1,000 windows are shortened to that, with a warning")
         Duration horizon,
 
-        @Setting(value = "5m", range = "0s..7d", text = "How long after the end of its window an access still counts")
+        @Setting(
+                value = "5m",
+                range = "0s..7d",
+                text = "How long after the end of a window its accesses are waited for; later ones correct the window")
         Duration lateness,
 
         @Setting(

@@ -152,7 +152,9 @@ final class RecordWriter {
         expires.add(new Expiring(
                 "jobs", "their state in checkpoints and savepoints", "when those are replaced or deleted", null));
         stays.add(new Staying(
-                "jobs", "the id with its home, and the time of the erasure", "they ignore earlier accesses for a day"));
+                "jobs",
+                "the id with its home, and the time of the erasure",
+                "they ignore earlier accesses in late logs"));
     }
 
     /** @param retention how long each topic keeps a record at most, if it has a limit */

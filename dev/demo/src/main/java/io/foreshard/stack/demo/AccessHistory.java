@@ -47,7 +47,7 @@ final class AccessHistory implements AutoCloseable {
     }
 
     /**
-     * Returns when the accesses up to the present are in Kafka. Nothing else may be logged before that, or they would be too late for the analyzer.
+     * Returns when the accesses up to the present are in Kafka. Nothing else may be logged before that, or the planner would not learn from their runs.
      *
      * @param start the clock time at which the replay begins
      */

@@ -82,6 +82,13 @@ public final class DemandSeries {
         if (added == RegionHistory.Added.COUNTED && window < next) {
             long age = next - 1 - window;
             predicted = null;
+            if (window < oldest) {
+                // Old logs lengthen the series. Otherwise the accesses of weeks would count as those of its few
+                // windows.
+                long youngest = Math.max(0, next - oldest);
+                fast.addEarlierWindows(youngest, age);
+                slow.addEarlierWindows(youngest, age);
+            }
             fast.addLate((double) reads + writes, age);
             slow.addLate((double) reads + writes, age);
             if (fitted != null) {

@@ -51,6 +51,11 @@ final class LevelFilter {
         set(shape + count * fading.after(age), rate);
     }
 
+    /** Counts windows from before the series began as observed: those of the ages from {@code youngest} to {@code oldest}. Their counts come by {@link #addLate}. */
+    void addEarlierWindows(long youngest, long oldest) {
+        set(shape, rate + (fading.after(youngest) - fading.after(oldest + 1)) / (1 - fading.each()));
+    }
+
     /** Rounded as it is stored, so that a restored state continues with the same numbers. */
     private void set(double newShape, double newRate) {
         shape = (float) Math.max(MIN_SHAPE, newShape);

@@ -43,8 +43,13 @@ final class PlacementReplay {
      *
      * @param records from an access to the decision about it
      * @param migration from a request to its commit
+     * @param log from an access to its arrival at the analyzer, whose windows close on time
      */
-    record Delays(Duration records, Duration migration) {}
+    record Delays(Duration records, Duration migration, Duration log) {
+        Delays(Duration records, Duration migration) {
+            this(records, migration, Duration.ZERO);
+        }
+    }
 
     /** What happened to one kind of customers after the warm-up. */
     static final class Tally {
@@ -239,7 +244,12 @@ final class PlacementReplay {
         item.committedTo = null;
         item.last = access.region();
         showDemand(item, access);
-        analyze(item, access);
+        Instant happened = now;
+        if (delays.log().isZero()) {
+            analyze(item, access, happened);
+        } else {
+            at(now.plus(delays.log()), () -> analyze(item, access, happened));
+        }
     }
 
     private boolean holds(Map<Region, Instant> cache, Region region) {
@@ -272,12 +282,11 @@ final class PlacementReplay {
         }
     }
 
-    private void analyze(Item item, Access access) {
+    private void analyze(Item item, Access access, Instant seen) {
         PopulationProfile profile = profiles.computeIfAbsent(access.region(), region -> new PopulationProfile());
         int writes = access.write() ? 1 : 0;
-        Accesses accesses = new Accesses(access.region(), now.toEpochMilli(), now.toEpochMilli(), 1 - writes, writes);
+        Accesses accesses = new Accesses(access.region(), seen.toEpochMilli(), seen.toEpochMilli(), 1 - writes, writes);
         AccessFacts facts = analyzer.onAccesses(item.state, accesses, profile);
-        Instant seen = now;
         facts.run()
                 .or(() -> analyzer.progress(
                         item.state, accesses, !region(item.home).equals(access.region())))
