@@ -44,6 +44,7 @@ class UnorderedLogsTest {
         private final ItemAnalyzer analyzer = new ItemAnalyzer(AnalyzerOptions.defaults());
         private final PopulationProfile profile = new PopulationProfile();
         private final Fixture planner = new Fixture(Fixture.SETTINGS);
+        private final List<RunObservation> published = new ArrayList<>();
         private ItemState state = new ItemState();
         private int moves;
         private long movedMillis;
@@ -62,6 +63,7 @@ class UnorderedLogsTest {
         }
 
         void decide(RunObservation run, long millis) {
+            published.add(run);
             Instant now = at(millis);
             int made = planner.execute(planner.decider.onRun(planner.item, run, now), now)
                     .size();
@@ -136,8 +138,15 @@ class UnorderedLogsTest {
         Map<Region, Shipper> shippers =
                 Map.of(EU, new Shipper(10_000, 0, 0, 0), US, new Shipper(10_000, phaseMillis, 0, 0));
         int sorted = new Loop().deliver(ShippedLog.sorted(lines)).moves;
-        int shipped = new Loop().deliver(ShippedLog.shipped(lines, shippers, 1)).moves;
-        assertTrue(shipped <= sorted + 2, shipped + " moves against " + sorted);
+        Loop shipped = new Loop().deliver(ShippedLog.shipped(lines, shippers, 1));
+        assertTrue(shipped.moves <= sorted + 2, shipped.moves + " moves against " + sorted);
+        // A planner that has learned from other items to follow visits would follow every long run.
+        List<Long> lengths = shipped.published.stream()
+                .filter(run -> run.start().isAfter(at(30_000)))
+                .map(RunObservation::length)
+                .distinct()
+                .toList();
+        assertEquals(List.of(1L), lengths, "the regions take turns");
     }
 
     @Test
