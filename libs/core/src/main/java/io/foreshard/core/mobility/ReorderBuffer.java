@@ -23,7 +23,7 @@ final class ReorderBuffer {
     /** No access is waited for that is later than this. Otherwise a shipper that repeats old lines would delay the next real move by their age. */
     static final long MAX_LATENESS_MILLIS = 60_000;
 
-    /** Two busy regions alternate thousands of times per second. This many changes at once tell the planner as much, so the others are left out. */
+    /** Two busy regions alternate thousands of times per second. The planner learns as much from this many changes at once, so the others are left out. */
     private static final int MAX_PARTS = 64;
 
     private final SortedMap<Region, Run> held = new TreeMap<>();
