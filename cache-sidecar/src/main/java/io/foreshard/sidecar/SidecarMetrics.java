@@ -6,6 +6,7 @@ import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.items.Written;
 import io.foreshard.sidecar.log.AccessLog;
 import io.foreshard.sidecar.server.RequestLog;
 import io.micrometer.core.instrument.Counter;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -91,7 +91,7 @@ final class SidecarMetrics implements RequestLog {
     public void read(ItemCopy copy, Tier tier, long nanos) {
         counter(reads, tier).increment();
         accesses.accept(copy, tier);
-        note(copy.key(), false, tier, copy.size(), nanos);
+        note(new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis()));
     }
 
     @Override
@@ -104,27 +104,29 @@ final class SidecarMetrics implements RequestLog {
             ItemCopy copy = copies[i];
             listener.accept(copy, tier);
             if (i < logged) {
-                log.add(copy.key(), false, tier, copy.size(), nanos / 1000, nowMillis);
+                log.add(
+                        new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis()),
+                        nowMillis);
             }
         }
     }
 
-    private void note(Key key, boolean write, Tier tier, long bytes, long nanos) {
+    private void note(AccessLog.Access access) {
         long now = clock.millis();
         if (log.admit(1, now) == 1) {
-            log.add(key, write, tier, bytes, nanos / 1000, now);
+            log.add(access, now);
         }
     }
 
     @Override
-    public void written(Key key, Tier tier, long bytes, long nanos) {
+    public void written(Written written, Tier tier, long bytes, long nanos) {
         counter(writes, tier).increment();
-        note(key, true, tier, bytes, nanos);
+        note(new AccessLog.Access(written.key(), true, tier, bytes, nanos / 1000, written.endMillis()));
     }
 
     @Override
     public void reported(Key key, boolean write, Tier tier, long micros) {
-        note(key, write, tier, 0, TimeUnit.MICROSECONDS.toNanos(micros));
+        note(new AccessLog.Access(key, write, tier, 0, micros, ItemCopy.NEVER));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.executor.customers.CustomerHomes;
@@ -255,7 +256,8 @@ final class StartUp {
         var uses = new CustomerMover.Parts(election, ready, parts.outbox, parts.reporter, parts.kafka, schemas);
         Thread unused = resources.thread(CustomerMover.ELECTION, new CustomerMover(homes, uses));
         if (parts.configuration.shardMap().followItems()) {
-            parts.reporter.listenToMoves(resources.add(new ItemFollower(homes, ready))::onMoved);
+            var keyRules = new KeyRules(parts.configuration.sidecar().keyRules());
+            parts.reporter.listenToMoves(resources.add(new ItemFollower(homes, keyRules, ready))::onMoved);
         }
     }
 

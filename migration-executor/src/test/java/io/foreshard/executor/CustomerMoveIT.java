@@ -8,6 +8,7 @@ import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.Role;
 import io.foreshard.schemas.MapScope;
@@ -18,6 +19,7 @@ import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Topic;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -166,6 +168,12 @@ class CustomerMoveIT {
         String split = customerIn(EU, "split");
         List<ItemId> halves = put(split, "a", "b");
 
+        ItemId session = KeyRules.NONE
+                .map(0, customerIn(EU, "session").getBytes(StandardCharsets.UTF_8))
+                .item();
+        client.put(session, "logged in");
+
+        succeed("migrate", session.key(), "--to", "us-1", "--wait");
         succeed("migrate", halves.get(0).key(), "--to", "us-1", "--wait");
         succeed("migrate", items.get(0).key(), "--to", "us-1", "--wait");
         succeed("migrate", items.get(1).key(), "--to", "us-1", "--wait");
@@ -175,6 +183,7 @@ class CustomerMoveIT {
         assertAllIn(US, put(customer, "later"));
         assertEquals(3, client.write(items.get(2), new Mutation.Add(1)).version(), "it continues at its tombstone");
         assertAllIn(EU, put(split, "later"));
+        assertEquals(Optional.empty(), client.map().customer(session.customerId()), "a session needs no second entry");
     }
 
     @Test

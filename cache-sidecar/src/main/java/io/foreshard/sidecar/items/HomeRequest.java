@@ -5,6 +5,7 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.WriteOutcome;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -82,9 +83,9 @@ abstract class HomeRequest<R> {
         }
 
         /** The first of those that remain was accepted. */
-        void accepted(Written written) {
+        void accepted(WriteOutcome.Accepted accepted) {
             Step step = steps.get(done++);
-            step.written().complete(written);
+            step.written().complete(Written.of(key(), step.mutation(), home(), accepted));
             if (done == steps.size()) {
                 result().complete(steps);
             }

@@ -262,7 +262,7 @@ public final class Homes implements AutoCloseable {
     void onWrite(HomeRequest.Write write, List<WriteOutcome> outcomes) {
         for (WriteOutcome outcome : outcomes) {
             if (outcome instanceof WriteOutcome.Accepted accepted) {
-                write.accepted(new Written(write.key(), accepted.reply(), write.home(), accepted.version()));
+                write.accepted(accepted);
             } else if (outcome instanceof WriteOutcome.Refused refused) {
                 if (refused.refusal() instanceof Refusal.UnknownCustomer) {
                     place(write);

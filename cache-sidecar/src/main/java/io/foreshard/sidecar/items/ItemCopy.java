@@ -81,6 +81,11 @@ public record ItemCopy(
         return expiresAtMillis - watermark.storeMillis(nowMillis);
     }
 
+    /** Returns when the item ends by the home's clock: 0 if it has no value, and {@link #NEVER} if it does not expire. */
+    public long endMillis() {
+        return value == null ? 0 : expiresAtMillis;
+    }
+
     /** The string held at this time; null for nothing and for other types. */
     public @Nullable Bytes stringAt(long nowMillis) {
         return valueAt(nowMillis) instanceof ItemValue.StringValue string ? string.bytes() : null;

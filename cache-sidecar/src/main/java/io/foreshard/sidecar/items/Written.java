@@ -3,13 +3,30 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.WriteOutcome;
 
 /**
  * A write that the home judged. Immutable.
  *
  * @param version of the item afterwards
+ * @param endMillis when the item ends by the home's clock: 0 if the write has left it without a value, and {@link ItemCopy#NEVER} if it does not expire
  */
-public record Written(Key key, Mutation.Reply reply, Home home, long version) {
+public record Written(Key key, Mutation.Reply reply, Home home, long version, long endMillis) {
+
+    static Written of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
+        boolean gone = accepted.version() == 0 || deletes(mutation, accepted.reply());
+        long end = gone ? 0 : accepted.expiresAtMillis().orElse(ItemCopy.NEVER);
+        return new Written(key, accepted.reply(), home, accepted.version(), end);
+    }
+
+    /** Other writes can end an item too, such as the removal of a hash's last field. The next read shows that. */
+    private static boolean deletes(Mutation mutation, Mutation.Reply reply) {
+        if (mutation instanceof Mutation.IfVersion conditional) {
+            return !(reply instanceof Mutation.Reply.Failed || reply instanceof Mutation.Reply.NotPerformed)
+                    && deletes(conditional.change(), reply);
+        }
+        return mutation instanceof Mutation.Delete && !(reply instanceof Mutation.Reply.Failed);
+    }
 
     public Stamp stamp() {
         return new Stamp(home.epoch(), version);

@@ -9,7 +9,9 @@ import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.TimeToLiveHeader;
 import io.foreshard.schemas.topics.ReliableProducer;
+import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
 import java.time.Duration;
@@ -36,7 +38,20 @@ public final class AccessLog implements AutoCloseable {
     private static final long CLOSE_MILLIS = 1000;
     private static final Duration KAFKA_POLL = Duration.ofMillis(100);
 
-    private record Entry(Key key, boolean write, Tier tier, long bytes, long micros, long atMillis) {}
+    /**
+     * One access of a client.
+     *
+     * @param micros how long the client waited
+     * @param endMillis the clock time at which the item ends: 0 if it has no value, and {@link ItemCopy#NEVER} if it does not expire
+     */
+    public record Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis) {}
+
+    private record Entry(Access access, long atMillis) {
+
+        long timeToLiveMillis() {
+            return access.endMillis() == ItemCopy.NEVER ? TimeToLiveHeader.UNLIMITED : access.endMillis() - atMillis;
+        }
+    }
 
     private final ReliableProducer producer;
     private final String topic;
@@ -74,8 +89,8 @@ public final class AccessLog implements AutoCloseable {
     }
 
     /** Adds an access that was admitted. Never blocks. */
-    public void add(Key key, boolean write, Tier tier, long bytes, long micros, long atMillis) {
-        if (!waiting.offer(new Entry(key, write, tier, bytes, micros, atMillis))) {
+    public void add(Access access, long atMillis) {
+        if (!waiting.offer(new Entry(access, atMillis))) {
             dropped.increment();
         }
     }
@@ -123,12 +138,13 @@ public final class AccessLog implements AutoCloseable {
 
     private void send(List<Entry> entries) {
         for (Entry entry : entries) {
-            ItemId item = entry.key().item();
+            ItemId item = entry.access().key().item();
             byte[] value = codec.encode(event(entry, item));
+            var record = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), value);
+            TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis());
             try {
-                var unused = producer.send(
-                        new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), value),
-                        (metadata, failure) -> (failure == null ? sent : dropped).increment());
+                var unused =
+                        producer.send(record, (metadata, failure) -> (failure == null ? sent : dropped).increment());
             } catch (KafkaException e) {
                 dropped.increment();
             }
@@ -136,15 +152,16 @@ public final class AccessLog implements AutoCloseable {
     }
 
     private AccessEvent event(Entry entry, ItemId item) {
+        Access access = entry.access();
         return new AccessEvent(
                 item.customerId(),
                 item.itemId(),
                 timeScale.toEventMillis(entry.atMillis()),
                 region.name(),
-                entry.write() ? Operation.WRITE : Operation.READ,
-                entry.bytes(),
-                entry.micros(),
-                ServedBy.valueOf(entry.tier().name()));
+                access.write() ? Operation.WRITE : Operation.READ,
+                access.bytes(),
+                access.micros(),
+                ServedBy.valueOf(access.tier().name()));
     }
 
     /** Sends what is in the buffer, for a second at most. */

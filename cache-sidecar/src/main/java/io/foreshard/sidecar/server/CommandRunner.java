@@ -176,7 +176,7 @@ public final class CommandRunner {
 
     private void log(long bytes, Written written, long nanos) {
         Tier tier = writes.homes().tierOf(written.home().partition());
-        log.written(written.key(), tier, bytes, nanos);
+        log.written(written, tier, bytes, nanos);
         crowded.note(written);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.server;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
+import io.foreshard.sidecar.items.Written;
 
 /** Gets every command and every access to an item. Called on event loops: must not block, and should cost next to nothing. */
 public interface RequestLog {
@@ -27,7 +28,7 @@ public interface RequestLog {
     default void hits(String command, ItemCopy[] copies, int count, Tier tier, long nanos, long nowMillis) {}
 
     /** One item was written by a client. */
-    default void written(Key key, Tier tier, long bytes, long nanos) {}
+    default void written(Written written, Tier tier, long bytes, long nanos) {}
 
     /** An application has accessed an item at its home without this sidecar, and says so. */
     default void reported(Key key, boolean write, Tier tier, long micros) {}

@@ -32,6 +32,7 @@ class CrowdedCustomersTest {
                 Key.of(new ItemId(customer, item)),
                 new Mutation.Reply.Done(),
                 new Home(new PartitionId("eu-1"), 1),
-                version);
+                version,
+                ItemCopy.NEVER);
     }
 }

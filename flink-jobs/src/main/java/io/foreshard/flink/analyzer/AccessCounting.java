@@ -52,7 +52,7 @@ final class AccessCounting extends ProcessFunction<Received<AccessEvent>, Signal
     public void processElement(Received<AccessEvent> access, Context context, Collector<Signal> out) {
         if (!access.isEndOfBatch()) {
             AccessEvent event = access.value();
-            count(new ItemAccesses(event, access.origin(), windowEndOf(event.getTimestamp())));
+            count(new ItemAccesses(access, windowEndOf(event.getTimestamp())));
             return;
         }
         bundles.inc(accessed.size());

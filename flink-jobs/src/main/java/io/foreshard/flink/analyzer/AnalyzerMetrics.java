@@ -1,13 +1,16 @@
 package io.foreshard.flink.analyzer;
 
-import java.util.List;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
 
 /** What the analysis counts. */
 final class AnalyzerMetrics {
 
-    private final Counter accesses;
+    final Counter accesses;
+
+    /** These accesses left their item absent, deleted or about to expire, and are no demand. */
+    final Counter deadAccesses;
+
     final Counter windowsClosed;
     final Counter scores;
     final Counter runs;
@@ -28,6 +31,7 @@ final class AnalyzerMetrics {
 
     AnalyzerMetrics(MetricGroup group) {
         accesses = group.counter("accesses");
+        deadAccesses = group.counter("accessesOfDeadItems");
         windowsClosed = group.counter("windowsClosed");
         scores = group.counter("scores");
         runs = group.counter("runs");
@@ -41,11 +45,5 @@ final class AnalyzerMetrics {
         // For dashboards of release 0.1, which kept customers and accesses outside Flink's state.
         group.gauge("liveCustomers", () -> 0);
         group.gauge("waitingSignals", () -> 0);
-    }
-
-    void count(List<AccessSegment> segments) {
-        for (AccessSegment segment : segments) {
-            accesses.inc((long) segment.reads() + segment.writes());
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Anomaly;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
@@ -73,6 +74,31 @@ final class AnalyzerRecords {
                         assessment.benefit().upperMillis()),
                 assessment.model(),
                 assessment.accesses());
+    }
+
+    /** Returns the score of an item that has ended and is forgotten: it has no accesses and no forecasts. */
+    static MobilityScore finalScore(ItemId item, Home home, Region region, long windowEndMillis, WindowSize windows) {
+        return MobilityScore.newBuilder()
+                .setId(id(item, "END", windowCause(windowEndMillis)))
+                .setCustomerId(item.customerId())
+                .setItemId(item.itemId())
+                .setWindowEnd(windowEndMillis)
+                .setTrigger(ScoreTrigger.SCHEDULED)
+                .setHomePartition(home.partition().name())
+                .setHomeRegion(region.name())
+                .setHomeEpoch(home.epoch())
+                .setScore(0)
+                .setScoreLower(0)
+                .setScoreUpper(0)
+                .setHorizonMillis(windows.millis())
+                .setDemandPerHour(0)
+                .setForecasts(List.of())
+                .setWindowMillis(windows.millis())
+                .setBestRegion(region.name())
+                .setBenefit(new Benefit(0.0, 0.0, 0.0))
+                .setModel("none")
+                .setAccesses(0)
+                .build();
     }
 
     private static List<RegionForecast> forecasts(Assessment assessment) {

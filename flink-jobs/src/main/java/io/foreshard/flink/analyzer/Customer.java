@@ -190,6 +190,10 @@ final class Customer {
 
     void put(String itemId, TrackedItem item, Due due) throws Exception {
         store.items.put(itemId, item);
+        schedule(itemId, due);
+    }
+
+    void schedule(String itemId, Due due) {
         if (!due.equals(items.get(itemId))) {
             toChange().put(itemId, due);
         }

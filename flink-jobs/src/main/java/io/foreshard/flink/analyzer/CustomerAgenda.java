@@ -26,11 +26,26 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
      *
      * @param millis a window's end, or when the item is forgotten
      * @param lastAccessMillis event time
+     * @param forgetAtMillis the end of the window at which an item that expires or was deleted is forgotten, or {@link #NO_END}
      */
-    record Due(long millis, long lastAccessMillis) {
+    record Due(long millis, long lastAccessMillis, long forgetAtMillis) {
+
+        static final long NO_END = Long.MAX_VALUE;
+
+        Due {
+            millis = Math.min(millis, forgetAtMillis);
+        }
+
+        Due(long millis, long lastAccessMillis) {
+            this(millis, lastAccessMillis, NO_END);
+        }
+
+        Due forgottenAt(long otherMillis) {
+            return new Due(millis, lastAccessMillis, otherMillis);
+        }
 
         Due at(long otherMillis) {
-            return new Due(otherMillis, lastAccessMillis);
+            return new Due(otherMillis, lastAccessMillis, forgetAtMillis);
         }
     }
 
@@ -46,11 +61,14 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
         private static final int MAPPED = 1;
 
         private static final int DELAYED = 2;
+        private static final int EXPIRING = 4;
 
         @Override
         public void write(CustomerAgenda agenda, DataOutputView out) throws IOException {
             out.writeLong(~agenda.timerMillis);
-            out.writeByte((agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0));
+            boolean expiring = agenda.items.values().stream().anyMatch(due -> due.forgetAtMillis != Due.NO_END);
+            out.writeByte(
+                    (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | (expiring ? EXPIRING : 0));
             if (agenda.delayMillis > 0) {
                 out.writeInt(agenda.delayMillis);
             }
@@ -59,6 +77,9 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
                 out.writeUTF(entry.getKey());
                 out.writeLong(entry.getValue().millis);
                 out.writeLong(entry.getValue().lastAccessMillis);
+                if (expiring) {
+                    out.writeLong(entry.getValue().forgetAtMillis);
+                }
             }
         }
 
@@ -71,7 +92,9 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
             int size = in.readInt();
             Map<String, Due> items = new LinkedHashMap<>();
             for (int i = 0; i < size; i++) {
-                items.put(in.readUTF(), new Due(in.readLong(), in.readLong()));
+                items.put(
+                        in.readUTF(),
+                        new Due(in.readLong(), in.readLong(), (flags & EXPIRING) != 0 ? in.readLong() : Due.NO_END));
             }
             return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, items);
         }

@@ -25,7 +25,13 @@ record CustomerVisit(
     /** Segments of one item that wait for event time; with more, all are counted. */
     static final int MAX_PENDING = 1000;
 
-    void onAccesses(String itemId, List<AccessSegment> segments) throws Exception {
+    void onAccesses(Signal.Accesses accesses) throws Exception {
+        if (Lifetimes.isDead(accesses)) {
+            onEnd(accesses);
+            return;
+        }
+        String itemId = accesses.itemId();
+        List<AccessSegment> segments = accesses.segments();
         Due before = customer.dueOf(itemId);
         TrackedItem item = before == null ? new TrackedItem() : item(itemId);
         if (before == null) {
@@ -35,8 +41,26 @@ record CustomerVisit(
         if (!evaluation.isBacklog(segments, moment) || item.pending().size() > MAX_PENDING) {
             countPending(context(itemId, item, rule));
         }
-        customer.put(itemId, item, evaluation.dueAfter(segments, before, moment));
+        boolean overtaken = before != null && accesses.lastMillis() < before.lastAccessMillis();
+        long forgetAt = overtaken ? before.forgetAtMillis() : forgetAt(accesses, item);
+        customer.put(itemId, item, evaluation.dueAfter(segments, before, moment).forgottenAt(forgetAt));
         results.metrics().forgottenItems.inc(customer.limitTo(maximumItems));
+    }
+
+    /** An item that is not known gets no state. One that is known is forgotten earlier, and further misses do not put that off. */
+    private void onEnd(Signal.Accesses accesses) throws Exception {
+        results.metrics().deadAccesses.inc(accesses.count());
+        Due due = customer.dueOf(accesses.itemId());
+        if (due != null && accesses.lastMillis() >= due.lastAccessMillis()) {
+            long forgetAt = Math.min(due.forgetAtMillis(), forgetAt(accesses, item(accesses.itemId())));
+            customer.schedule(accesses.itemId(), due.forgottenAt(forgetAt));
+        }
+    }
+
+    private long forgetAt(Signal.Accesses latest, TrackedItem item) {
+        return evaluation
+                .lifetimes()
+                .forgetAtMillis(latest, item.state.accesses() + item.pending().size());
     }
 
     private void countPending(ItemContext context) {
@@ -133,7 +157,11 @@ record CustomerVisit(
 
     private void onWindowEnd(String itemId, long windowEnd) throws Exception {
         Due due = requireNonNull(customer.dueOf(itemId));
-        if (evaluation.expired(due, windowEnd)) {
+        boolean ended = windowEnd >= due.forgetAtMillis();
+        if (ended) {
+            evaluation.onEnd(context(itemId, item(itemId), rule), windowEnd);
+        }
+        if (ended || evaluation.expired(due, windowEnd)) {
             customer.forget(itemId);
             results.metrics().forgottenItems.inc();
             return;

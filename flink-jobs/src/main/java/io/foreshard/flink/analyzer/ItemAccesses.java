@@ -1,6 +1,7 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.flink.wire.Origin;
+import io.foreshard.flink.wire.Received;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
@@ -24,6 +25,10 @@ final class ItemAccesses {
     private final String itemId;
     private List<AccessSegment> earlier = List.of();
 
+    // The latest access of all segments, and how long it has left the item to live.
+    private long latestMillis;
+    private long timeToLiveMillis;
+
     // The last segment; without accesses, there is none.
     private String region;
     private long windowEndMillis;
@@ -38,13 +43,17 @@ final class ItemAccesses {
     private boolean byLocalHome;
 
     /** A single access. */
-    ItemAccesses(AccessEvent access, Origin origin, long windowEndMillis) {
+    ItemAccesses(Received<AccessEvent> received, long windowEndMillis) {
+        AccessEvent access = received.value();
+        Origin origin = received.origin();
         customerId = access.getCustomerId();
         itemId = access.getItemId();
         region = access.getRegion();
         this.windowEndMillis = windowEndMillis;
         firstMillis = access.getTimestamp();
         lastMillis = firstMillis;
+        latestMillis = firstMillis;
+        timeToLiveMillis = received.timeToLiveMillis();
         writes = access.getOperation() == Operation.WRITE ? 1 : 0;
         reads = 1 - writes;
         partition = origin.partition();
@@ -68,6 +77,10 @@ final class ItemAccesses {
 
     /** Adds a single access that came later. */
     void add(ItemAccesses next) {
+        if (isEmpty() || next.latestMillis >= latestMillis) {
+            latestMillis = next.latestMillis;
+            timeToLiveMillis = next.timeToLiveMillis;
+        }
         boolean follows =
                 windowEndMillis == next.windowEndMillis && next.firstMillis >= firstMillis - MAX_JITTER_MILLIS;
         if (region.equals(next.region) && follows && !isEmpty()) {
@@ -114,7 +127,7 @@ final class ItemAccesses {
         earlier = List.of();
         reads = 0;
         writes = 0;
-        return new Signal.Accesses(customerId, itemId, segments);
+        return new Signal.Accesses(customerId, itemId, segments, timeToLiveMillis);
     }
 
     @Override

@@ -91,10 +91,11 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         CustomerVisit visit = visit(signal.customerId(), context, out);
         visit.closeWindows(); // of a customer whose timer is delayed, or who has none
         if (signal instanceof Signal.Accesses accesses) {
-            metrics.count(accesses.segments());
+            metrics.accesses.inc(accesses.count());
             List<AccessSegment> segments = sinceErasure(accesses);
             if (!segments.isEmpty()) {
-                visit.onAccesses(accesses.itemId(), segments);
+                visit.onAccesses(new Signal.Accesses(
+                        accesses.customerId(), accesses.itemId(), segments, accesses.timeToLiveMillis()));
             }
         } else if (signal instanceof Signal.MapChange change) {
             visit.onMapChange(change.change());

@@ -48,6 +48,7 @@ final class ItemEvaluation {
     private final long timeToLiveMillis;
     private final long refreshMillis;
     private final double demandFloor;
+    private final Lifetimes lifetimes;
 
     ItemEvaluation(AnalyzerSettings settings, PopulationProfiles profiles) {
         this.settings = settings;
@@ -62,6 +63,19 @@ final class ItemEvaluation {
         this.timeToLiveMillis = settings.analyzer().stateTimeToLive().toMillis();
         this.refreshMillis = settings.refreshWindows() * windows.millis();
         this.demandFloor = settings.parameters().demandFloor();
+        this.lifetimes =
+                new Lifetimes(settings.timeScale(), windows, settings.analyzer().stateTimeToLive());
+    }
+
+    Lifetimes lifetimes() {
+        return lifetimes;
+    }
+
+    /** Publishes that an item which has expired or was deleted is forgotten, so that the planner forgets it too. */
+    void onEnd(ItemContext item, long windowEndMillis) {
+        topology.regionOf(item.home().partition())
+                .ifPresent(region -> item.results()
+                        .score(AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, windows)));
     }
 
     /** Counts accesses in the order in which they came, and publishes what they showed. */

@@ -34,6 +34,7 @@ record SignalCodec() implements ValueCodec<Signal> {
             out.writeInt(accesses.segments().size());
             out.writeUTF(accesses.customerId());
             out.writeUTF(accesses.itemId());
+            out.writeLong(accesses.timeToLiveMillis());
             String region = "";
             for (AccessSegment segment : accesses.segments()) {
                 segment.writeAfter(region, out);
@@ -61,6 +62,7 @@ record SignalCodec() implements ValueCodec<Signal> {
             return new Signal.MapChange(customerId, CHANGES.deserialize(in));
         }
         String itemId = in.readUTF();
+        long timeToLiveMillis = in.readLong();
         List<AccessSegment> read = new ArrayList<>(segments);
         String region = "";
         for (int i = 0; i < segments; i++) {
@@ -68,7 +70,7 @@ record SignalCodec() implements ValueCodec<Signal> {
             read.add(segment);
             region = segment.region();
         }
-        return new Signal.Accesses(customerId, itemId, read);
+        return new Signal.Accesses(customerId, itemId, read, timeToLiveMillis);
     }
 
     private static void writeAnswers(AccessSegment.Answers answers, DataOutputView out) throws IOException {

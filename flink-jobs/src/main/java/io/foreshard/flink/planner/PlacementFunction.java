@@ -172,6 +172,13 @@ final class PlacementFunction
         }
         long eventMillis = record.eventTimeMillis().orElse(context.currentWatermark());
         Optional<PlannedItem> stored = items.find(record.itemId());
+        if (record.endsItem()) {
+            // The score may be repeated or overtaken after the item has been created again.
+            if (stored.isPresent() && stored.get().newsMillis() < eventMillis) {
+                forget(record.itemId(), context.timerService());
+            }
+            return;
+        }
         if (stored.isPresent() && intake.ignores(stored.get(), record)) {
             return;
         }
@@ -235,12 +242,16 @@ final class PlacementFunction
 
     private void tick(PlannedItem item, long eventMillis, Dispatch dispatch, TimerService timers) throws Exception {
         if (item.expired(eventMillis, settings.itemTimeToLive())) {
-            metrics.itemsForgotten.inc();
-            items.remove(item.placement().item().itemId(), timers);
+            forget(item.placement().item().itemId(), timers);
             return;
         }
         Instant now = item.advance(eventMillis);
         finish(item, decider.onTick(item.placement(), now), now, dispatch, timers);
+    }
+
+    private void forget(String itemId, TimerService timers) throws Exception {
+        metrics.itemsForgotten.inc();
+        items.remove(itemId, timers);
     }
 
     private Dispatch.Mode mode(Instant eventTime, TimerService timers) {

@@ -71,6 +71,13 @@ record PlannerRecord(SpecificRecord value, String id, String customerId, String 
         return value instanceof MobilityScore || value instanceof AccessRun;
     }
 
+    /** Returns whether this is the analyzer's last score of an item that has expired or was deleted. */
+    boolean endsItem() {
+        return value instanceof MobilityScore score
+                && score.getAccesses() == 0
+                && score.getForecasts().isEmpty();
+    }
+
     /** Whether the item's entry left the map: what was known of it is void. */
     boolean removesItem() {
         return value instanceof ShardMapChange change && change.getPartition() == null;

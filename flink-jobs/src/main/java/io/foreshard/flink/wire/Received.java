@@ -1,5 +1,6 @@
 package io.foreshard.flink.wire;
 
+import io.foreshard.schemas.codec.TimeToLiveHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,14 +8,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keyOrNull as it stands in Kafka
  * @param valueOrNull null for the tombstone of a compacted topic
+ * @param timeToLiveMillis what its {@link TimeToLiveHeader} says
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 public record Received<T>(
         Origin origin,
         byte @Nullable [] keyOrNull,
-        @Nullable T valueOrNull) {
+        @Nullable T valueOrNull,
+        long timeToLiveMillis) {
 
     private static final Origin NOWHERE = new Origin("", -1, -1, -1);
+
+    /** A record without headers. */
+    public Received(Origin origin, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
+        this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED);
+    }
 
     /** No record: it follows the last one of a batch, see {@link BatchedSource}. */
     public static <T> Received<T> endOfBatch() {

@@ -29,6 +29,7 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         out.writeLong(origin.offset());
         out.writeLong(origin.timestampMillis());
         WireBytes.writeNullable(received.keyOrNull(), out);
+        out.writeLong(received.timeToLiveMillis());
         T value = received.valueOrNull();
         out.writeBoolean(value != null);
         if (value != null) {
@@ -40,7 +41,8 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
     public Received<T> read(DataInputView in) throws IOException {
         Origin origin = new Origin(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
         byte[] key = WireBytes.readNullable(in);
-        return new Received<>(origin, key, in.readBoolean() ? records.deserialize(in) : null);
+        long timeToLiveMillis = in.readLong();
+        return new Received<>(origin, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaDirectory;
+import io.foreshard.schemas.codec.TimeToLiveHeader;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -79,7 +80,8 @@ final class RecordDeserialization<T extends SpecificRecord> implements KafkaReco
                 rejected = true;
             } else {
                 out.collect(new Incoming<>(
-                        new Received<>(origin, kafka.key(), decoded.orElseThrow()),
+                        new Received<>(
+                                origin, kafka.key(), decoded.orElseThrow(), TimeToLiveHeader.read(kafka.headers())),
                         accepted ? null : kafka.value(),
                         null));
                 accepted = true;

@@ -125,6 +125,18 @@ class AccessCountingHarnessTest {
                 harness.extractOutputValues());
     }
 
+    @Test
+    void theLatestAccessOfABatchSaysHowLongTheItemLives() throws Exception {
+        for (long[] timeAndLife : new long[][] {{10, 5000}, {12, 0}, {11, 4999}}) {
+            AccessEvent event =
+                    new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
+            harness.processElement(new StreamRecord<>(
+                    new Received<>(new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1])));
+        }
+        endBatch();
+        assertEquals(0, ((Signal.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());
+    }
+
     private void endBatch() throws Exception {
         harness.processElement(new StreamRecord<>(Received.endOfBatch()));
     }

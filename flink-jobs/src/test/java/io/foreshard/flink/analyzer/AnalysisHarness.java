@@ -103,6 +103,14 @@ final class AnalysisHarness implements AutoCloseable {
         return accesses(customer, item, new AccessSegment(region, time, time, 1 - write, write, 0, offset++));
     }
 
+    /** A read that says how long its item has left to live. */
+    AnalysisHarness access(String customer, String item, String region, long time, long timeToLiveMillis)
+            throws Exception {
+        List<AccessSegment> read = List.of(new AccessSegment(region, time, time, 1, 0, 0, offset++));
+        harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, read, timeToLiveMillis)));
+        return this;
+    }
+
     /** Accesses that were counted together. */
     AnalysisHarness accesses(String customer, String item, AccessSegment... segments) throws Exception {
         harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, List.of(segments))));

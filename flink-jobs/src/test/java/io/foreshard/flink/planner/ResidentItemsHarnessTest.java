@@ -67,6 +67,28 @@ class ResidentItemsHarnessTest {
         }
     }
 
+    private static PlannerRecord finalScore(Instant windowEnd) {
+        return PlannerRecord.of(MobilityScore.newBuilder(Turns.score(ITEM, HOME, EPOCH, windowEnd))
+                .setId("end/" + windowEnd)
+                .setScore(0)
+                .setForecasts(List.of())
+                .setAccesses(0)
+                .build());
+    }
+
+    @Test
+    void anItemThatHasEndedLeavesNothingUnlessItWasUsedSince() throws Exception {
+        try (PlacementHarness harness = PlacementHarness.open(Map.of())) {
+            harness.reach(hour(1))
+                    .give(PlannerRecord.of(run(ITEM, EUROPE, hour(1), 1).build()));
+            assertEquals(1, harness.give(finalScore(hour(1))).timers());
+
+            harness.reach(hour(3)).give(finalScore(hour(3))).give(finalScore(hour(3)));
+            assertEquals(0, harness.stateEntries());
+            assertEquals(0, harness.timers());
+        }
+    }
+
     @Test
     void aResidentTakesLittleState() throws Exception {
         int customers = 100;

@@ -16,9 +16,6 @@ public final class AnalyzerModel {
     private static final Duration REFIT_INTERVAL = Duration.ofDays(7);
     private static final double NEW_REGION_THRESHOLD = 0.1;
 
-    /** Every move spends this long in the freeze and the control plane, whatever the distance. */
-    private static final double FIXED_MOVE_COST_MILLIS = 10;
-
     /** A score is published this often per horizon even if nothing has changed. */
     private static final int REFRESHES_PER_HORIZON = 2;
 
@@ -37,7 +34,7 @@ public final class AnalyzerModel {
                 parameters.demandFloor(),
                 analyzer.anomaliesPerItemDay(),
                 NEW_REGION_THRESHOLD,
-                new MoveCost(FIXED_MOVE_COST_MILLIS, moveCostRoundTrips));
+                new MoveCost(moveCostRoundTrips));
     }
 
     /** Returns after how many windows, at least one, a score is published again even if nothing has changed. */

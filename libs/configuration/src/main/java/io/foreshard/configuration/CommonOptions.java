@@ -73,7 +73,7 @@ final class CommonOptions {
                 "The minimum time between two moves of one item; raise it if items move back and forth.");
         sentences.put(
                 "planner.moveCostRoundTrips",
-                "The cost of a move, in round trips between its two regions; raise it for fewer moves.");
+                "The cost of a move, in mean round trips between two regions; raise it for fewer moves.");
         sentences.put(
                 "controlGroup.share",
                 "The share of customers whose items are never moved or prefetched, as a baseline to measure the benefit against.");

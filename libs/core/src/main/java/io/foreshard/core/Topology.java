@@ -25,6 +25,7 @@ public final class Topology implements Serializable {
     private final Map<Region, Map<Region, Duration>> roundTrips;
     private final SortedMap<PartitionId, Region> partitions;
     private final Duration maxRoundTrip;
+    private final double meanRoundTripMillis;
     private final Map<Region, Map<Region, Double>> millis;
     private final Set<Region> populated;
     private final Map<String, Set<PartitionId>> tableGroups;
@@ -54,6 +55,7 @@ public final class Topology implements Serializable {
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
         this.millis = millis(this.roundTrips);
+        this.meanRoundTripMillis = meanMillis();
         this.populated = Set.copyOf(this.partitions.values());
         if (this.partitions.isEmpty()) {
             throw new IllegalArgumentException("a topology needs at least one partition");
@@ -63,6 +65,23 @@ public final class Topology implements Serializable {
                 throw new IllegalArgumentException("partition " + partition + " lies in unknown region " + region);
             }
         });
+    }
+
+    private double meanMillis() {
+        double sum = 0;
+        int pairs = 0;
+        for (int i = 0; i < regions.size(); i++) {
+            for (int j = i + 1; j < regions.size(); j++) {
+                sum += roundTripMillis(regions.get(i), regions.get(j));
+                pairs++;
+            }
+        }
+        return sum > 0 ? sum / pairs : 1;
+    }
+
+    /** Returns the mean round trip of all pairs of different regions, which is the unit of a move's price. It is 1 if there are no pairs or all are zero. */
+    public double meanRoundTripMillis() {
+        return meanRoundTripMillis;
     }
 
     /** @param groups names of table groups, with the partitions that can hold their rows */

@@ -1,7 +1,10 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
@@ -44,6 +47,7 @@ public final class ItemFollower implements AutoCloseable {
     private static final int THREADS = 4;
 
     private final CustomerHomes homes;
+    private final KeyRules keyRules;
     private final BooleanSupplier ready;
 
     /** By customer, in the order in which they are due. */
@@ -57,7 +61,8 @@ public final class ItemFollower implements AutoCloseable {
     private record Waiting(MigrationRecord moved, long dueNanos) {}
 
     /** @param ready whether the policies are known */
-    public ItemFollower(CustomerHomes homes, BooleanSupplier ready) {
+    public ItemFollower(CustomerHomes homes, KeyRules keyRules, BooleanSupplier ready) {
+        this.keyRules = keyRules;
         this.homes = homes;
         this.ready = ready;
         long interval = LOOK_EVERY.toMillis();
@@ -135,6 +140,7 @@ public final class ItemFollower implements AutoCloseable {
                 || arrived == null
                 || !arrived.partition().equals(target)
                 || customer.isBeingMoved()
+                || isSingleKey(customer, moved.item())
                 || homes.obstacle(customer.id(), present, target).isPresent()) {
             return false;
         }
@@ -149,6 +155,13 @@ public final class ItemFollower implements AutoCloseable {
             failures.warn("a customer has not followed its items: {}", e.getMessage());
             return false;
         }
+    }
+
+    /** A session is a customer of one key, which starts at its hash to spare etcd. It creates no further items, so a handover would only leave a second entry. */
+    private boolean isSingleKey(ShardMap.Customer customer, ItemId item) {
+        ClientKey key = ClientKey.of(item);
+        return customer.values().size() == 1
+                && !keyRules.map(key.database(), key.name().array()).local();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -54,11 +55,23 @@ public final class GrowthBenchmark extends BenchmarkCommand {
     @Option(names = "--idle-seconds", description = "how long the idle deployment is watched; default ${DEFAULT-VALUE}")
     private int idleSeconds = 300;
 
+    @Option(
+            names = "--short-lived-keys",
+            paramLabel = "N",
+            description =
+                    "instead, send N locks, tokens, rate windows and misses per second through a sidecar for "
+                            + "16 hours of compressed time, and show the sizes of etcd, the stores and the jobs' state over time")
+    private @Nullable Integer shortLivedKeys;
+
     @Option(names = "--out", required = true, description = "output: the results as JSON")
     private Path out = Path.of("");
 
     @Override
     protected void run(ProgressLog progress) throws Exception {
+        if (shortLivedKeys != null) {
+            runShortLivedKeys(shortLivedKeys, progress);
+            return;
+        }
         customers.forEach(size -> Limits.check("--customers", size, 100, MAX_CUSTOMERS));
         Limits.check("--active", active, 100, MAX_CUSTOMERS);
         Limits.check("--sessions", sessions, 2, 1000);
@@ -77,6 +90,15 @@ public final class GrowthBenchmark extends BenchmarkCommand {
         console().getOut().print(GrowthTable.of(results));
         if (results.size() > 1) {
             console().getOut().print(GrowthCurves.of(results));
+        }
+    }
+
+    private void runShortLivedKeys(int perSecond, ProgressLog progress) throws Exception {
+        Limits.check("--short-lived-keys", perSecond, 1, 10_000);
+        try (TemporaryFolder folder = TemporaryFolder.create("growth")) {
+            List<ShortLivedKeysRun.Sample> samples = ShortLivedKeysRun.measure(perSecond, folder.path(), progress);
+            Report.writeJson(samples, out);
+            console().getOut().print(ShortLivedKeysRun.table(samples));
         }
     }
 }

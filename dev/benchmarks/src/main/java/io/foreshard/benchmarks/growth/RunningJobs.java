@@ -71,10 +71,18 @@ final class RunningJobs {
      * @param name "analyzer" or "planner"
      */
     long stop(String name, Path savepoints) throws IOException, InterruptedException {
+        return savepoint(name, savepoints.resolve(name), true);
+    }
+
+    /** Returns the size of a savepoint of a job, which continues to run. */
+    long stateBytes(String name, Path savepoints) throws IOException, InterruptedException {
+        return savepoint(name, Files.createTempDirectory(Files.createDirectories(savepoints), name), false);
+    }
+
+    private long savepoint(String name, Path folder, boolean stop) throws IOException, InterruptedException {
         String job = pathOf(name);
-        Path folder = savepoints.resolve(name);
         String body = JSON.writeValueAsString(
-                Map.of("target-directory", folder.toUri().toString(), "cancel-job", true));
+                Map.of("target-directory", folder.toUri().toString(), "cancel-job", stop));
         JsonNode begun = send(request(job + "/savepoints").POST(HttpRequest.BodyPublishers.ofString(body)));
         JsonNode state;
         do {

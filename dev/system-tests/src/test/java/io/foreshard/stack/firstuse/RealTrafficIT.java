@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.NginxServer;
@@ -21,6 +24,7 @@ import io.foreshard.stack.Progress;
 import io.foreshard.stack.Release;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.TopicTail;
+import io.foreshard.stack.soak.ShortLivedKeys;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -147,6 +151,39 @@ class RealTrafficIT {
     void anItemFollowsOneAccessInTenSeconds() throws Exception {
         ItemId item = createAtHome("slow");
         repeatUntilMoved(item, Duration.ofSeconds(10), PROMISED, () -> sendJson(item));
+    }
+
+    @Test
+    @SuppressWarnings("try") // the tail only has to be open
+    void locksTokensAndMissesStayWhileASessionFollowsItsUser() throws Exception {
+        Set<String> requested = ConcurrentHashMap.newKeySet();
+        try (Jedis europe = connect(FAR);
+                var requests = new TopicTail<>(
+                        stack.configuration(),
+                        Topic.MIGRATION_REQUESTS,
+                        MigrationRequest.class,
+                        request -> requested.add(request.getCustomerId()))) {
+            ShortLivedKeys keys = new ShortLivedKeys(europe);
+            while (keys.count() < 1500) { // two in three have a distant hash
+                keys.use(100);
+            }
+            keys.use(0);
+
+            ItemId session = Stream.iterate(0, n -> n + 1)
+                    .map(n -> KeyRules.NONE
+                            .map(0, ("session-" + n).getBytes(UTF_8))
+                            .item())
+                    .filter(item -> !stack.configuration().controlGroup().contains(item.customerId()))
+                    .filter(item -> regionOf(item).equals(HOME))
+                    .findFirst()
+                    .orElseThrow();
+            assertEquals("OK", europe.setex(session.customerId(), 1800, "three apples"));
+            repeatUntilMoved(session, Duration.ofSeconds(1), PROMISED, () -> europe.get(session.customerId()));
+            await("the session's request", () -> requested.contains(session.customerId()));
+        }
+        requested.removeIf(customer -> !customer.startsWith(ShortLivedKeys.PREFIX));
+        System.out.println(requested.size() + " short-lived keys caused a request");
+        assertTrue(requested.size() <= 10, requested::toString);
     }
 
     @Test

@@ -38,6 +38,10 @@ enum Guard {
     OWN_ABORTING(at -> at.seesOwn(MigrationState.ABORTING, MigrationState.ABORTING)),
     /** The source holds no copy: it was never written, or a successor has moved it on and cleaned up. */
     SOURCE_EMPTY(at -> at.read().source().snapshot().isEmpty()),
+    /** The item is deleted or has expired, and was to follow its demand. A group of moves takes tombstones along, because items are created again where these are. */
+    SOURCE_DEAD(at -> at.migration.record().origin().followsDemand()
+            && at.migration.record().group().isEmpty()
+            && at.isSourceDead()),
     SOURCE_NOT_OWNER(at -> at.read().source().effective().role() != Role.OWNER),
     /**
      * The source owns the item at an earlier epoch than the map has. If it has gone back in time, its copy must not replace the newer one that the target may
@@ -114,6 +118,14 @@ enum Guard {
                     ? read.source().effective()
                     : outcome().record();
             return source.epoch() < migration.record().sourceHome().epoch();
+        }
+
+        boolean isSourceDead() {
+            return read().source()
+                    .snapshot()
+                    .filter(copy -> copy.value().isEmpty()
+                            || copy.expiresAtMillis().orElse(Long.MAX_VALUE) <= now.toEpochMilli())
+                    .isPresent();
         }
 
         boolean isVerified() {

@@ -76,7 +76,7 @@ final class Mobility {
             List<RegionForecast> forecasts,
             double roundTripsPerRate,
             MoveCost cost) {
-        double mean = -cost.millis(topology, home, target);
+        double mean = -cost.millis(topology);
         double below = 0;
         double above = 0;
         for (RegionForecast forecast : forecasts) {

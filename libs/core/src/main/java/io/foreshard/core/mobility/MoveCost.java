@@ -1,29 +1,26 @@
 package io.foreshard.core.mobility;
 
-import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 
 /**
- * What one move costs, in ms of round-trip time that callers wait: a fixed part (freeze, control plane) and a part for
- * each round trip of the protocol between source and target. Immutable.
+ * The price of one move, which is the same for the analyzer's benefit and for the planner's decision. Most of a move's work does not depend on the distance, so
+ * neither does its price. Immutable.
  *
- * @param fixedMillis at least 0
- * @param roundTrips between the two regions, at least 0
+ * @param roundTrips in mean round trips between two regions, at least 0
  */
-public record MoveCost(double fixedMillis, double roundTrips) {
+public record MoveCost(double roundTrips) {
 
-    /** Ten ms and four round trips. */
-    public static final MoveCost DEFAULT = new MoveCost(10, 4);
+    /** The default of {@code planner.moveCostRoundTrips}. */
+    public static final MoveCost DEFAULT = new MoveCost(3);
 
     public MoveCost {
-        if (!(fixedMillis >= 0) || !(roundTrips >= 0)) {
-            throw new IllegalArgumentException(
-                    "move cost of " + fixedMillis + " ms and " + roundTrips + " round trips: expected at least 0");
+        if (!(roundTrips >= 0)) {
+            throw new IllegalArgumentException("move cost of " + roundTrips + " round trips: expected at least 0");
         }
     }
 
-    /** The cost of a move between two regions, ms. */
-    public double millis(Topology topology, Region from, Region to) {
-        return fixedMillis + roundTrips * topology.roundTripMillis(from, to);
+    /** Returns the price in milliseconds of waiting. */
+    public double millis(Topology topology) {
+        return roundTrips * topology.meanRoundTripMillis();
     }
 }

@@ -36,7 +36,8 @@ final class AdaptiveDecider implements PlacementDecider {
         this.gate = gate;
         RegionPrices prices = new RegionPrices(gate.constraints().topology(), settings.moveCostRoundTrips());
         this.intake = new RunIntake(prices, settings.moveCostPerMiB(), population);
-        this.proposals = new Proposals(gate, new BenefitEstimator(settings.benefitConfidence(), population));
+        this.proposals = new Proposals(
+                gate, new BenefitEstimator(settings.benefitConfidence(), population), population.firstVisits);
         this.prefetches = new Prefetches(gate);
     }
 

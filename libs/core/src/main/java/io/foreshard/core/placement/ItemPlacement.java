@@ -146,6 +146,11 @@ public final class ItemPlacement {
         virtual.foresee(!demand.regions().isEmpty());
     }
 
+    /** Returns whether a run from this region is the item's first, and comes from afar. Index 0 is the region of the item's first home. */
+    boolean isFirstVisit(int region) {
+        return region != 0 && !learned.moveInputs.hasFinishedRun();
+    }
+
     /** The index of the home's region. */
     int homeIndex() {
         return regions.indexOf(homeRegion).orElse(0);

@@ -17,12 +17,16 @@ public final class Population {
     /** What older runs keep of their weight with every new run of any item. */
     static final double RUN_FADE = 0.9999;
 
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
+
+    /** The version of release 0.3, which had fourteen rules and knew nothing of first visits. */
+    private static final int WITH_FOURTEEN_RULES = 7;
 
     /** The version of release 0.1, which trusted the predictions for all regions alike. Release 0.2 wrote version 6. */
     private static final int WITH_ONE_TRUST = 5;
 
     final DwellTable dwell = new DwellTable();
+    final FirstVisits firstVisits = new FirstVisits();
     private final SortedMap<Integer, Experience> byPriceClass = new TreeMap<>();
     private final BenefitTrust trust = new BenefitTrust();
 
@@ -46,6 +50,7 @@ public final class Population {
                 (priceClass, experience) -> experienceOf(priceClass).add(experience));
         dwell.addAll(other.dwell);
         trust.add(other.trust);
+        firstVisits.add(other.firstVisits);
     }
 
     public byte[] toBytes() {
@@ -60,6 +65,7 @@ public final class Population {
         }
         dwell.writeTo(out);
         trust.writeTo(out);
+        firstVisits.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are not of a known version */
@@ -69,7 +75,7 @@ public final class Population {
 
     private static Population readFrom(DataInput in, int version) throws IOException {
         Population population = new Population();
-        if (version == VERSION) {
+        if (version >= WITH_FOURTEEN_RULES) {
             for (int left = in.readUnsignedByte(); left > 0; left--) {
                 population.experienceOf(in.readByte()).readFrom(in);
             }
@@ -82,6 +88,9 @@ public final class Population {
             new FadingRidge(MoveFeatures.COUNT).readFrom(in); // the retired regression for moves between accesses
         }
         population.trust.readFrom(in, version != WITH_ONE_TRUST);
+        if (version == VERSION) {
+            population.firstVisits.readFrom(in);
+        }
         return population;
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Turns the place at which an item's leading rule has it into a move, or into the reason why the item stays. A move is only proposed if its own figures support
  * it: its score is at least the threshold, and its benefit is positive.
  */
-record Proposals(DecisionGate gate, BenefitEstimator benefits) {
+record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits firstVisits) {
 
     /** Returns a move, a reason for staying that has not been published yet, or nothing. */
     Optional<PlacementDecision> decide(
@@ -46,8 +46,9 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits) {
     private Optional<PlacementDecision> propose(
             ItemPlacement item, Wish wish, HorizonPlan plan, AccessCosts prices, Instant now) {
         Region target = item.regions.region(wish.target());
-        Optional<Obstacle> obstacle =
-                gate.obstacle(item, target, now).or(() -> gate.obstacleOfScore(item, score(item, wish)));
+        Optional<Obstacle> obstacle = gate.obstacle(item, target, now)
+                .or(() -> gate.obstacleOfScore(item, score(item, wish)))
+                .or(() -> obstacleOfNewItem(item, wish.target(), prices));
         if (obstacle.isPresent()) {
             item.virtual.holdBack(true);
             return stay(item, target, obstacle.get(), now);
@@ -59,6 +60,18 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits) {
             return stay(item, target, new Obstacle(Standing.Cause.BENEFIT, "benefit", text, Obstacle.UNTIL_NEWS), now);
         }
         return Optional.of(move(item, wish, plan, estimate, prices, now));
+    }
+
+    private Optional<Obstacle> obstacleOfNewItem(ItemPlacement item, int target, AccessCosts prices) {
+        boolean waits = item.run.comesFrom(target)
+                && item.isFirstVisit(target)
+                && firstVisits.isTooShort(item.run.length(), prices.access(item.homeIndex(), target), prices.move());
+        if (!waits) {
+            return Optional.empty();
+        }
+        String text = "a run of " + item.run.length()
+                + " is not enough: the item is new, and many other new items have not been used again after such a run";
+        return Optional.of(new Obstacle(Standing.Cause.PATIENCE, "patience", text, Obstacle.UNTIL_NEWS));
     }
 
     /** Runs and scores travel in different topics, so the run may be newer than the score. The planner then raises the score as the analyzer is about to. */

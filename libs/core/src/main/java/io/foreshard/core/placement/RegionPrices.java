@@ -27,7 +27,7 @@ public final class RegionPrices {
         this.indexes = new HashMap<>();
         this.move = move;
         this.roundTripsPerAccess = 1;
-        this.meanRoundTripMillis = meanMillis(topology);
+        this.meanRoundTripMillis = topology.meanRoundTripMillis();
         this.accesses = new double[regions.size()][regions.size()];
         for (int from = 0; from < regions.size(); from++) {
             indexes.put(regions.get(from), from);
@@ -58,20 +58,6 @@ public final class RegionPrices {
     /** Returns whether both come from the same table of distances. */
     boolean sharesDistancesWith(RegionPrices other) {
         return accesses == other.accesses;
-    }
-
-    /** Mean round trip of all pairs of different regions; 1 if there are none or all are zero. */
-    private static double meanMillis(Topology topology) {
-        List<Region> regions = topology.regions();
-        double sum = 0;
-        int pairs = 0;
-        for (int i = 0; i < regions.size(); i++) {
-            for (int j = i + 1; j < regions.size(); j++) {
-                sum += topology.roundTripMillis(regions.get(i), regions.get(j));
-                pairs++;
-            }
-        }
-        return sum > 0 ? sum / pairs : 1;
     }
 
     /** Price of an access from one region to an item in another one. */

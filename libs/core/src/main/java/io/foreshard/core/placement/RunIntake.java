@@ -97,6 +97,9 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
 
     private void book(ItemPlacement item, Growth growth) {
         AccessCosts prices = prices(item);
+        if (item.isFirstVisit(growth.region())) {
+            population.firstVisits.book(growth);
+        }
         item.learned.book(growth, prices, experience(item));
         item.virtual.book(growth, prices, experience(item));
     }

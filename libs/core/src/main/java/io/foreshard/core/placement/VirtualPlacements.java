@@ -147,12 +147,13 @@ final class VirtualPlacements {
     /** Books the accesses by which a run has grown. They lie within one hour. */
     void book(Growth growth, AccessCosts prices, Experience shared) {
         int region = growth.region();
-        boolean change = growth.before() == 0 && (bookedMillis != ItemPlacement.NEVER || region != actual.place());
+        boolean first = bookedMillis == ItemPlacement.NEVER;
+        boolean change = growth.before() == 0 && (!first || region != actual.place());
         advance(growth.untilMillis());
         if (change) {
             changes++;
             changesInHour++;
-            remember(false, reserve(-1, prices, new double[RULES]), shared);
+            teach(false, remember(false, reserve(-1, prices, new double[RULES])), shared);
             elect(prices, shared);
         }
         boolean misled = track(elected).isAhead() && track(elected).place() != region;
@@ -167,7 +168,12 @@ final class VirtualPlacements {
         double own = actual.serve(growth, Rule.ENDLESS, prices);
         guard.book(heldBack ? 0 : own, heldBack ? 0 : paid[Rule.WORK_FUNCTION.index()], prices);
         visits[region] += (float) growth.count();
-        remember(change, reserve(region, prices, paid), shared);
+        remember(change, reserve(region, prices, paid));
+        if (!first) {
+            // An item's first access costs all rules the same. A stream of keys that have no second one would only wash
+            // out what other items have shown.
+            teach(change, paid, shared);
+        }
         if (misled && !change) {
             // An expected change has failed to come, and the next real one may be months away.
             elect(prices, shared);
@@ -267,7 +273,7 @@ final class VirtualPlacements {
             double[] paid = new double[RULES];
             paid[rule.index()] = prices.move() - reserves[rule.index()];
             reserves[rule.index()] = 0;
-            remember(false, paid, shared);
+            teach(false, remember(false, paid), shared);
         }
     }
 
@@ -282,7 +288,8 @@ final class VirtualPlacements {
         }
     }
 
-    private void remember(boolean change, double[] paid, Experience shared) {
+    /** Adds to the item's own costs, and returns what was added. */
+    private double[] remember(boolean change, double[] paid) {
         for (Rule rule : Rule.ALL) {
             int index = rule.index();
             if (!foreseen && rule.foresight() == Rule.Foresight.BY_PLAN) {
@@ -291,6 +298,10 @@ final class VirtualPlacements {
             }
             costs[index] = (float) (costs[index] * (change ? FADE : 1) + paid[index]);
         }
+        return paid;
+    }
+
+    private void teach(boolean change, double[] paid, Experience shared) {
         if (teaches()) {
             shared.book(change, paid);
         }

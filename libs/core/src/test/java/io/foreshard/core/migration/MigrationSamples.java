@@ -43,6 +43,10 @@ final class MigrationSamples {
     private MigrationSamples() {}
 
     static MigrationRecord record(Verdict verdict) {
+        return record(verdict, Optional.empty(), Origin.UNKNOWN);
+    }
+
+    static MigrationRecord record(Verdict verdict, Optional<String> group, Origin origin) {
         return new MigrationRecord(
                 "m-1",
                 ITEM,
@@ -58,9 +62,9 @@ final class MigrationSamples {
                 Optional.empty(),
                 START,
                 Cause.REQUESTED.name(),
+                group,
                 Optional.empty(),
-                Optional.empty(),
-                Origin.UNKNOWN);
+                origin);
     }
 
     static StoredRecord stored(MigrationRecord record, long revision) {
@@ -73,6 +77,10 @@ final class MigrationSamples {
                 version,
                 OptionalLong.empty(),
                 List.of());
+    }
+
+    static ItemSnapshot tombstone(long version) {
+        return new ItemSnapshot(Optional.empty(), version, OptionalLong.empty(), List.of());
     }
 
     static Held held(Role role, Optional<ItemSnapshot> copy, long shadowReads) {

@@ -110,7 +110,8 @@ class MigrationTableTest {
     }
 
     private Step begin(Instant now) {
-        MigrationRecord record = MigrationSamples.record(random.nextBoolean() ? Verdict.CONFIDENT : Verdict.PROBATION);
+        MigrationRecord record = MigrationSamples.record(
+                random.nextBoolean() ? Verdict.CONFIDENT : Verdict.PROBATION, Optional.empty(), new Origin("RUN", ""));
         if (random.nextInt(4) > 0) {
             return protocol.begin(record, now);
         }
@@ -177,13 +178,17 @@ class MigrationTableTest {
         boolean foreign = random.nextInt(12) == 0;
         boolean empty = random.nextInt(12) == 0;
         long version = random.nextInt(4) == 0 ? 4 : 3;
+        boolean deleted = at.phase() == Phase.READING && random.nextInt(20) == 0;
         long behind = random.nextInt(3) == 0 ? 1 : 0;
         return new Signal.Read(
                 at.ticket(),
                 MigrationSamples.held(
                         foreign ? Role.RELEASED : Role.OWNER,
                         random.nextInt(at.attempt() > 0 ? 3 : 20) == 0 ? SOURCE_EPOCH - 1 : SOURCE_EPOCH,
-                        empty ? Optional.empty() : Optional.of(MigrationSamples.copy(version)),
+                        empty
+                                ? Optional.empty()
+                                : Optional.of(
+                                        deleted ? MigrationSamples.tombstone(version) : MigrationSamples.copy(version)),
                         0),
                 Optional.of(MigrationSamples.held(
                         Role.SHADOW, Optional.of(MigrationSamples.copy(version - behind)), random.nextInt(3))),

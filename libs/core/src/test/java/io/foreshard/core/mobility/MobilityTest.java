@@ -7,6 +7,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.RegionForecast;
+import io.foreshard.core.placement.RegionPrices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class MobilityTest {
     @Test
     void theBestRegionSavesTheMostRoundTripsAmongThoseWithAPartition() {
         List<RegionForecast> forecasts = List.of(demand(NOWHERE, 10), demand(EUROPE, 1));
-        Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(0, 0));
+        Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(0));
         assertEquals(ASIA, best.region());
         assertEquals(24 * (10 * (190 - 10) + 1 * (0 - 200)), best.benefit().meanMillis(), 1e-6);
     }
@@ -75,7 +76,7 @@ class MobilityTest {
     @Test
     void stayingIsBestWhenTheMoveCostsMoreThanItSaves() {
         List<RegionForecast> forecasts = List.of(demand(ASIA, 0.01));
-        Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(100, 4));
+        Mobility.Best best = Mobility.best(TOPOLOGY, EUROPE, forecasts, 24, new MoveCost(4));
         assertEquals(EUROPE, best.region());
         assertEquals(Benefit.NONE, best.benefit());
     }
@@ -83,10 +84,19 @@ class MobilityTest {
     @Test
     void theBenefitsIntervalFollowsTheSkewOfTheForecast() {
         RegionForecast skewed = new RegionForecast(ASIA, 2, 1.5, 5, "mean", List.of(), 1);
-        Benefit benefit = Mobility.benefit(TOPOLOGY, EUROPE, ASIA, List.of(skewed), 10, new MoveCost(50, 0));
-        assertEquals(10 * 200 * 2 - 50, benefit.meanMillis(), 1e-9);
-        assertEquals(10 * 200 * 1.5 - 50, benefit.lowerMillis(), 1e-9);
-        assertEquals(10 * 200 * 5 - 50, benefit.upperMillis(), 1e-9);
+        Benefit benefit = Mobility.benefit(TOPOLOGY, EUROPE, ASIA, List.of(skewed), 10, new MoveCost(0.5));
+        // The six round trips have a mean of 130 ms.
+        assertEquals(10 * 200 * 2 - 65, benefit.meanMillis(), 1e-9);
+        assertEquals(10 * 200 * 1.5 - 65, benefit.lowerMillis(), 1e-9);
+        assertEquals(10 * 200 * 5 - 65, benefit.upperMillis(), 1e-9);
+    }
+
+    @Test
+    void aShortMoveHasThePriceThatThePlannerPays() {
+        RegionPrices planner = new RegionPrices(TOPOLOGY, 3);
+        Benefit benefit = Mobility.benefit(TOPOLOGY, ASIA, NOWHERE, List.of(), 24, new MoveCost(3));
+        assertEquals(-390, benefit.meanMillis(), 1e-9);
+        assertEquals(390, planner.move() * planner.meanRoundTripMillis(), 1e-9);
     }
 
     private static RegionForecast demand(Region region, double perHour) {
