@@ -86,11 +86,16 @@ final class Experience {
         movePrices.writeTo(out);
     }
 
-    void readFrom(DataInput in) throws IOException {
+    void readFrom(DataInput in, StoredRules stored) throws IOException {
         changes = in.readDouble();
         movesTimed = in.readDouble();
         logMoveMillisSum = in.readDouble();
-        StateBytes.read(in, ruleCosts);
+        for (StoredRules.Slot slot : stored.slots()) {
+            double cost = in.readDouble();
+            if (!slot.retired()) {
+                ruleCosts[slot.rule().index()] = cost;
+            }
+        }
         movePrices.readFrom(in);
     }
 

@@ -26,7 +26,10 @@ public final class ItemPlacement {
 
     static final long NEVER = Long.MIN_VALUE / 4;
 
-    private static final int VERSION = 6;
+    private static final int VERSION = 7;
+
+    /** The version of release 0.3. */
+    private static final int WITH_FOURTEEN_RULES = 6;
 
     /** The version of release 0.1, which had a profile of its own in place of the forecast. Release 0.2 wrote version 5. */
     private static final int WITH_PROFILE = 4;
@@ -218,11 +221,11 @@ public final class ItemPlacement {
         placement.regions.readFrom(in);
         placement.expect(
                 version == WITH_PROFILE ? StoredProfile.read(in, placement.regions) : ExpectedDemand.readFrom(in));
-        boolean released = version != VERSION;
+        boolean released = version < WITH_FOURTEEN_RULES;
         if (released) {
             placement.readReleasedDecisions(in);
         } else {
-            placement.readDecisions(in);
+            placement.readDecisions(in, version == VERSION ? StoredRules.CURRENT : StoredRules.FOURTEEN);
         }
         placement.dwell.readFrom(in);
         placement.learned.readFrom(in, released);
@@ -230,8 +233,8 @@ public final class ItemPlacement {
         return placement;
     }
 
-    private void readDecisions(DataInput in) throws IOException {
-        virtual.readFrom(in);
+    private void readDecisions(DataInput in, StoredRules rules) throws IOException {
+        virtual.readFrom(in, rules);
         run.readFrom(in);
         score = in.readDouble();
         moves.readFrom(in, false);
@@ -241,7 +244,7 @@ public final class ItemPlacement {
         lookAgainMillis = in.readLong();
     }
 
-    /** The releases also stored the time and the hysteresis of the score, and a region that was barred after a burst. These no longer have an effect. */
+    /** The releases 0.1 and 0.2 also stored the time and the hysteresis of the score, and a region that was barred after a burst. These no longer have an effect. */
     private void readReleasedDecisions(DataInput in) throws IOException {
         virtual.readReleased(in, homeIndex());
         run.readFrom(in);

@@ -77,7 +77,9 @@ public final class Population {
         Population population = new Population();
         if (version >= WITH_FOURTEEN_RULES) {
             for (int left = in.readUnsignedByte(); left > 0; left--) {
-                population.experienceOf(in.readByte()).readFrom(in);
+                population
+                        .experienceOf(in.readByte())
+                        .readFrom(in, version == VERSION ? StoredRules.CURRENT : StoredRules.FOURTEEN);
             }
             population.dwell.readFrom(in);
         } else {

@@ -23,14 +23,9 @@ final class ReleasedRules {
     static int indexOf(Rule rule) {
         return switch (rule) {
             case AHEAD_BY_HABIT, FOLLOW_LAST, AHEAD_WHEN_SURE -> 1;
-            case TWO_IN_ROW -> 2;
-            case FIVE_IN_ROW -> 4;
-            case HOME_1_AWAY_2 -> 5;
             case HOME_1_AWAY_3 -> 6;
-            case HOME_1_AWAY_5 -> 7;
             case HOME_1_AWAY_13 -> 9;
-            case THIRTEEN_IN_ROW -> 13;
-            case PLAN_OR_5, PLAN_OR_21 -> 15;
+            case PLAN_OR_5 -> 15;
             case WORK_FUNCTION -> 16;
             case LEARNED -> 17;
         };

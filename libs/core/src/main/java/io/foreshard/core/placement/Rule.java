@@ -12,20 +12,14 @@ enum Rule {
     /** Items start with this rule. Until a habit has repeated, it does the same as the next one. */
     AHEAD_BY_HABIT(0, 1, 1, Foresight.BY_HABIT),
     FOLLOW_LAST(1, 1, 1, Foresight.NONE),
-    TWO_IN_ROW(2, 2, 2, Foresight.NONE),
-    FIVE_IN_ROW(3, 5, 5, Foresight.NONE),
-    THIRTEEN_IN_ROW(4, 13, 13, Foresight.NONE),
-    HOME_1_AWAY_2(5, 1, 2, Foresight.NONE),
-    HOME_1_AWAY_3(6, 1, 3, Foresight.NONE),
-    HOME_1_AWAY_5(7, 1, 5, Foresight.NONE),
-    HOME_1_AWAY_13(8, 1, 13, Foresight.NONE),
+    HOME_1_AWAY_3(2, 1, 3, Foresight.NONE),
+    HOME_1_AWAY_13(3, 1, 13, Foresight.NONE),
     /** Moves where {@link WorkFunction} says, which bounds its cost on any traffic. */
-    WORK_FUNCTION(9, 0, 0, Foresight.NONE),
+    WORK_FUNCTION(4, 0, 0, Foresight.NONE),
     /** Moves where {@link LearnedRule} says. */
-    LEARNED(10, 0, 0, Foresight.NONE),
-    AHEAD_WHEN_SURE(11, 1, 1, Foresight.WHEN_SURE),
-    PLAN_OR_5(12, 5, 5, Foresight.BY_PLAN),
-    PLAN_OR_21(13, 21, 21, Foresight.BY_PLAN);
+    LEARNED(5, 0, 0, Foresight.NONE),
+    AHEAD_WHEN_SURE(6, 1, 1, Foresight.WHEN_SURE),
+    PLAN_OR_5(7, 5, 5, Foresight.BY_PLAN);
 
     /** When a rule moves ahead of accesses. */
     enum Foresight {

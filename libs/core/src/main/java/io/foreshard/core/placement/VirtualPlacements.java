@@ -359,22 +359,31 @@ final class VirtualPlacements {
         out.writeBoolean(heldBack);
     }
 
-    void readFrom(DataInput in) throws IOException {
-        for (Track track : tracks) {
-            track.readFrom(in);
+    void readFrom(DataInput in, StoredRules stored) throws IOException {
+        for (StoredRules.Slot slot : stored.slots()) {
+            (slot.retired() ? new Track() : track(slot.rule())).readFrom(in);
         }
         actual.readFrom(in);
-        StateBytes.read(in, costs);
-        StateBytes.read(in, reserves);
+        readByRule(in, stored, costs);
+        readByRule(in, stored, reserves);
         StateBytes.read(in, visits);
         StateBytes.read(in, missed);
         work.readFrom(in);
         guard.readFrom(in);
-        elected = Rule.ALL[in.readUnsignedByte()];
+        elected = stored.slots().get(in.readUnsignedByte()).rule();
         bookedMillis = in.readLong();
         changes = in.readLong();
         changesInHour = in.readInt();
         heldBack = in.readBoolean();
+    }
+
+    private static void readByRule(DataInput in, StoredRules stored, float[] values) throws IOException {
+        for (StoredRules.Slot slot : stored.slots()) {
+            float value = in.readFloat();
+            if (!slot.retired()) {
+                values[slot.rule().index()] = value;
+            }
+        }
     }
 
     /** Reads the format of the releases 0.1 and 0.2. */

@@ -55,7 +55,7 @@ class AdaptiveDeciderTest {
         Fixture fixture = new Fixture(Fixture.SETTINGS);
         double[] paid = new double[Rule.ALL.length];
         Arrays.fill(paid, 1e6);
-        paid[Rule.PLAN_OR_21.index()] = 0;
+        paid[Rule.PLAN_OR_5.index()] = 0;
         fixture.population.experienceOf(ItemPrice.CONFIGURED_CLASS).book(true, paid);
         fixture.access(US, at(0, 0, 1));
         fixture.access(EU, at(0, 0, 2));
