@@ -1,49 +1,53 @@
 package io.foreshard.flink.planner;
 
-import java.io.ByteArrayOutputStream;
-import java.util.zip.DataFormatException;
-import java.util.zip.Deflater;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Arrays;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
+import net.jpountz.lz4.LZ4CompressorWithLength;
+import net.jpountz.lz4.LZ4DecompressorWithLength;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
 
-/** Compresses small values with Deflate (RFC 1951). It keeps its native buffers, since making them costs more than a value does. Not thread-safe. */
-final class Compression implements AutoCloseable {
-    private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-    private final Inflater inflater = new Inflater(true);
-    private final byte[] chunk = new byte[4096];
+/** Compresses small values with LZ4. Its pure Java version is used, since a call of native code costs more than such a value does. Stateless. */
+final class Compression {
 
-    byte[] compress(byte[] plain) {
-        deflater.reset();
-        deflater.setInput(plain);
-        deflater.finish();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        while (!deflater.finished()) {
-            out.write(chunk, 0, deflater.deflate(chunk));
-        }
-        return out.toByteArray();
+    private static final LZ4CompressorWithLength COMPRESSOR =
+            new LZ4CompressorWithLength(LZ4Factory.safeInstance().fastCompressor());
+    private static final LZ4DecompressorWithLength DECOMPRESSOR =
+            new LZ4DecompressorWithLength(LZ4Factory.safeInstance().safeDecompressor());
+
+    private Compression() {}
+
+    static byte[] compress(byte[] plain) {
+        return COMPRESSOR.compress(plain);
     }
 
     /** @throws IllegalArgumentException if the bytes from the offset on are not what {@link #compress} has returned */
-    byte[] decompress(byte[] bytes, int offset) {
-        inflater.reset();
-        inflater.setInput(bytes, offset, bytes.length - offset);
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+    static byte[] decompress(byte[] bytes, int offset) {
         try {
-            while (!inflater.finished()) {
-                int length = inflater.inflate(chunk);
-                if (length == 0 && !inflater.finished()) {
-                    throw new DataFormatException("it is cut off");
-                }
-                out.write(chunk, 0, length);
-            }
-        } catch (DataFormatException e) {
-            throw new IllegalArgumentException("a compressed value of " + bytes.length + " bytes is damaged", e);
+            return DECOMPRESSOR.decompress(bytes, offset, bytes.length - offset);
+        } catch (LZ4Exception e) {
+            throw damaged(bytes, e);
         }
-        return out.toByteArray();
     }
 
-    @Override
-    public void close() {
-        deflater.end();
-        inflater.end();
+    /** Reads Deflate (RFC 1951), which release 0.3 has written. */
+    static byte[] inflate(byte[] bytes, int offset) {
+        Inflater inflater = new Inflater(true);
+        // Without a header, an Inflater may need one byte beyond the data.
+        byte[] padded = Arrays.copyOfRange(bytes, offset, bytes.length + 1);
+        try (InflaterInputStream in = new InflaterInputStream(new ByteArrayInputStream(padded), inflater)) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw damaged(bytes, e);
+        } finally {
+            inflater.end();
+        }
+    }
+
+    private static IllegalArgumentException damaged(byte[] bytes, Exception cause) {
+        return new IllegalArgumentException("a compressed value of " + bytes.length + " bytes is damaged", cause);
     }
 }

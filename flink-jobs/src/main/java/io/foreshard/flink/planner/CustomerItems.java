@@ -22,7 +22,7 @@ import org.apache.flink.streaming.api.TimerService;
  * The items of the customer at hand, in keyed state, with one event-time timer for whichever wants to be looked at first.
  * A customer without items leaves neither state nor timer. Not thread-safe.
  */
-final class CustomerItems implements AutoCloseable {
+final class CustomerItems {
 
     private static final byte[] NO_IDS = {};
     private static final Comparator<Map.Entry<String, StoredItem>> BY_AGE = Comparator.comparingLong(
@@ -35,7 +35,6 @@ final class CustomerItems implements AutoCloseable {
     private final ValueState<byte[]> recentIds;
     private final Duration timeToLive;
     private final int maximumItems;
-    private final Compression compression = new Compression();
 
     CustomerItems(RuntimeContext context, Duration timeToLive, int maximumItems) {
         this.items = context.getMapState(
@@ -61,7 +60,7 @@ final class CustomerItems implements AutoCloseable {
     }
 
     Optional<PlannedItem> find(String itemId) throws Exception {
-        return Optional.ofNullable(items.get(itemId)).map(item -> item.open(compression));
+        return Optional.ofNullable(items.get(itemId)).map(StoredItem::open);
     }
 
     /** Whether one more item may be followed. */
@@ -69,12 +68,13 @@ final class CustomerItems implements AutoCloseable {
         return size() < maximumItems;
     }
 
+    /** Counts an item that is about to be {@link #put} for the first time. */
+    void countNew() throws Exception {
+        count.update(size() + 1);
+    }
+
     void put(PlannedItem item, TimerService timers) throws Exception {
-        String itemId = item.placement().item().itemId();
-        if (!items.contains(itemId)) {
-            count.update(size() + 1);
-        }
-        items.put(itemId, StoredItem.of(item, compression));
+        items.put(item.placement().item().itemId(), StoredItem.of(item));
         armNoLaterThan(item.wakeAt(timeToLive), timers);
     }
 
@@ -106,7 +106,7 @@ final class CustomerItems implements AutoCloseable {
         return all.stream()
                 .sorted(BY_AGE.reversed())
                 .limit(limit)
-                .map(entry -> entry.getValue().open(compression))
+                .map(entry -> entry.getValue().open())
                 .toList();
     }
 
@@ -115,7 +115,7 @@ final class CustomerItems implements AutoCloseable {
         List<PlannedItem> others = new ArrayList<>();
         for (Map.Entry<String, StoredItem> entry : items.entries()) {
             if (!entry.getKey().equals(than.itemId())) {
-                others.add(entry.getValue().open(compression));
+                others.add(entry.getValue().open());
             }
         }
         return others;
@@ -158,10 +158,5 @@ final class CustomerItems implements AutoCloseable {
         }
         timers.registerEventTimeTimer(eventMillis);
         timer.update(eventMillis);
-    }
-
-    @Override
-    public void close() {
-        compression.close();
     }
 }

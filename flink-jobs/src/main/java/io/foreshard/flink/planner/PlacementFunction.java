@@ -103,13 +103,6 @@ final class PlacementFunction
     }
 
     @Override
-    public void close() {
-        if (items != null) {
-            items.close();
-        }
-    }
-
-    @Override
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
         demands.put(record);
@@ -214,6 +207,8 @@ final class PlacementFunction
         Optional<PlannedItem> begun = intake.begin(record, eventMillis);
         if (begun.isEmpty()) {
             metrics.recordsWithoutHome.inc();
+        } else {
+            items.countNew();
         }
         return begun;
     }

@@ -9,11 +9,14 @@ import java.time.Duration;
  * value, and they are rarely looked at, so they are compressed, also on the heap.
  */
 sealed interface StoredItem {
-    /** The first byte of a compressed item. Those of {@link PlannedItem#toBytes} are its versions, and stay below this one. */
-    byte COMPRESSED = 0x40;
+    /** The first byte of a compressed item. Those of {@link PlannedItem#toBytes} are its versions, and stay far below this one. */
+    byte COMPRESSED = 0x41;
+
+    /** The first byte of an item that release 0.3 has compressed. */
+    byte DEFLATED = 0x40;
 
     /** Returns the item, which has to be stored again if it is changed. */
-    PlannedItem open(Compression compression);
+    PlannedItem open();
 
     /** Returns the event time of the latest news of an access. */
     long newsMillis();
@@ -23,11 +26,11 @@ sealed interface StoredItem {
 
     byte[] toBytes() throws IOException;
 
-    static StoredItem of(PlannedItem item, Compression compression) throws IOException {
+    static StoredItem of(PlannedItem item) throws IOException {
         if (!item.isResident()) {
             return new Whole(item);
         }
-        byte[] compressed = compression.compress(item.toBytes());
+        byte[] compressed = Compression.compress(item.toBytes());
         return new Compressed(ByteBuffer.allocate(Compressed.HEAD_BYTES + compressed.length)
                 .put(COMPRESSED)
                 .putLong(item.newsMillis())
@@ -36,7 +39,7 @@ sealed interface StoredItem {
     }
 
     static StoredItem fromBytes(byte[] bytes) {
-        return bytes.length > Compressed.HEAD_BYTES && bytes[0] == COMPRESSED
+        return bytes.length > Compressed.HEAD_BYTES && (bytes[0] == COMPRESSED || bytes[0] == DEFLATED)
                 ? new Compressed(bytes)
                 : new Whole(PlannedItem.fromBytes(bytes));
     }
@@ -44,7 +47,7 @@ sealed interface StoredItem {
     /** An item that may move. */
     record Whole(PlannedItem item) implements StoredItem {
         @Override
-        public PlannedItem open(Compression compression) {
+        public PlannedItem open() {
             return item;
         }
 
@@ -75,8 +78,11 @@ sealed interface StoredItem {
         }
 
         @Override
-        public PlannedItem open(Compression compression) {
-            return PlannedItem.fromBytes(compression.decompress(bytes, HEAD_BYTES));
+        public PlannedItem open() {
+            return PlannedItem.fromBytes(
+                    bytes[0] == DEFLATED
+                            ? Compression.inflate(bytes, HEAD_BYTES)
+                            : Compression.decompress(bytes, HEAD_BYTES));
         }
 
         @Override
