@@ -3,6 +3,8 @@ package io.foreshard.core.forecast.series;
 import io.foreshard.core.forecast.arima.Cholesky;
 import io.foreshard.core.forecast.arima.Vectors;
 import java.util.Arrays;
+import java.util.Optional;
+import org.apache.commons.math3.linear.CholeskyDecomposition;
 
 /**
  * Ridge regression on two blocks of columns, P hardly and H strongly penalized. The penalty λ on H is relative to what P leaves of
@@ -23,32 +25,28 @@ record PartialRidge(double[] coefficients, double freedom) {
      */
     static PartialRidge solve(double[][] gram, double[] cross, int p, double ridge, double strength) {
         int k = cross.length;
-        double[][] ofP = Vectors.withRidge(gram, p, i -> i == 0 ? 0 : ridge);
-        if (!Cholesky.factor(ofP)) {
+        Optional<CholeskyDecomposition> ofP = Cholesky.decompose(Vectors.withRidge(gram, p, i -> i == 0 ? 0 : ridge));
+        if (ofP.isEmpty()) {
             return new PartialRidge(new double[p], p);
         }
         double trace = 0;
         for (int i = p; i < k; i++) {
-            trace += gram[i][i] - Vectors.dot(solved(ofP, gram[i]), gram[i]);
+            trace += gram[i][i] - Vectors.dot(Cholesky.solve(ofP.get(), Arrays.copyOf(gram[i], p)), gram[i]);
         }
         double penalty = strength * trace / (k - p);
-        double[][] ofAll = Vectors.withRidge(gram, k, i -> i == 0 ? 0 : i < p ? ridge : penalty);
-        if (Double.isInfinite(strength) || !(trace > 0) || !Cholesky.factor(ofAll)) {
-            return new PartialRidge(solved(ofP, cross), p);
+        Optional<CholeskyDecomposition> ofAll = Double.isInfinite(strength) || !(trace > 0)
+                ? Optional.empty()
+                : Cholesky.decompose(Vectors.withRidge(gram, k, i -> i == 0 ? 0 : i < p ? ridge : penalty));
+        if (ofAll.isEmpty()) {
+            return new PartialRidge(Cholesky.solve(ofP.get(), Arrays.copyOf(cross, p)), p);
         }
         // The block of H in the inverse of the whole is (S + λ I)^-1.
         double freedom = k;
         for (int i = p; i < k; i++) {
             double[] unit = new double[k];
             unit[i] = 1;
-            freedom -= penalty * solved(ofAll, unit)[i];
+            freedom -= penalty * Cholesky.solve(ofAll.get(), unit)[i];
         }
-        return new PartialRidge(solved(ofAll, cross), freedom);
-    }
-
-    private static double[] solved(double[][] factor, double[] right) {
-        double[] solution = Arrays.copyOf(right, factor.length);
-        Cholesky.substitute(factor, solution);
-        return solution;
+        return new PartialRidge(Cholesky.solve(ofAll.get(), cross), freedom);
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.core.forecast.series;
 import io.foreshard.core.forecast.arima.Cholesky;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
+import org.apache.commons.math3.linear.CholeskyDecomposition;
 
 /**
  * Least squares that follow the data, {@code O(k²)} a value. The covariance {@code P}, inverse of the information
@@ -41,32 +42,31 @@ final class RecursiveLeastSquares {
      * Starts with {@code R = A} and {@code θ = A^-1 b}. By {@code A = L Lᵀ} the root of {@code P} is the inverse of
      * {@code Lᵀ}, an upper triangle.
      *
-     * @param matrix lower triangle of A, positive definite; overwritten
-     * @param vector b; overwritten
+     * @param matrix lower triangle of A, positive definite
+     * @param vector b
      * @param forgetting λ, above 0 and at most 1
      */
     static RecursiveLeastSquares of(double[][] matrix, double[] vector, double forgetting) {
-        if (!Cholesky.factor(matrix)) {
-            throw new IllegalArgumentException(
-                    "normal equations of " + vector.length + " weights: not positive definite");
-        }
-        Cholesky.substitute(matrix, vector);
+        CholeskyDecomposition factor = Cholesky.decompose(matrix)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "normal equations of " + vector.length + " weights: not positive definite"));
+        double[][] root = factor.getL().getData();
         int k = vector.length;
         double[][] columns = new double[k][];
         double[] variances = new double[k];
         for (int j = 0; j < k; j++) {
             columns[j] = new double[j];
-            variances[j] = 1 / (matrix[j][j] * matrix[j][j]);
+            variances[j] = 1 / (root[j][j] * root[j][j]);
             // Column j of U solves Lᵀ u = L_jj e_j, from the diagonal up.
             for (int i = j - 1; i >= 0; i--) {
-                double sum = matrix[j][i];
+                double sum = root[j][i];
                 for (int m = i + 1; m < j; m++) {
-                    sum += matrix[m][i] * columns[j][m];
+                    sum += root[m][i] * columns[j][m];
                 }
-                columns[j][i] = -sum / matrix[i][i];
+                columns[j][i] = -sum / root[i][i];
             }
         }
-        return new RecursiveLeastSquares(vector, columns, variances, (float) forgetting);
+        return new RecursiveLeastSquares(Cholesky.solve(factor, vector), columns, variances, (float) forgetting);
     }
 
     double[] weights() {

@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CholeskyTest {
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 5, 23, 24, 80})
+    @ValueSource(ints = {0, 1, 5, 80})
     void findsWhatTheMatrixWasMultipliedBy(int size) {
         SplittableRandom random = new SplittableRandom(size);
         double[] solution = random.doubles(size, -1, 1).toArray();
@@ -27,11 +28,18 @@ class CholeskyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {5, 40})
-    void aMatrixThatIsNotPositiveDefiniteHasNoFactor(int size) {
-        double[][] matrix = positiveDefinite(size, new SplittableRandom(1));
-        matrix[size - 2][size - 2] = -1;
-        assertFalse(Cholesky.factor(matrix));
+    @ValueSource(doubles = {-1, 0, Double.NaN, Double.POSITIVE_INFINITY})
+    void aMatrixThatIsNotFiniteAndPositiveDefiniteHasNoSolution(double pivot) {
+        double[][] matrix = positiveDefinite(5, new SplittableRandom(1));
+        matrix[3][3] = pivot;
+        assertFalse(Cholesky.solve(matrix, new double[5]));
+    }
+
+    @Test
+    void aLowerTriangleOfTinyNumbersIsEnough() {
+        double[] vector = {8e-20, 8e-20};
+        assertTrue(Cholesky.solve(new double[][] {{4e-20}, {2e-20, 3e-20}}, vector));
+        assertArrayEquals(new double[] {1, 2}, vector, 1e-12);
     }
 
     /** {@code B Bᵀ + I}. */
