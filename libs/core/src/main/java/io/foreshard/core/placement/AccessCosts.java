@@ -18,6 +18,11 @@ record AccessCosts(double[][] accesses, double move, long moveMillis, double uni
         return accesses[home][from];
     }
 
+    /** Returns the same prices for a move that begins so much later than the access that causes it. */
+    AccessCosts delayedBy(long millis) {
+        return new AccessCosts(accesses, move, moveMillis + millis, unitMillis);
+    }
+
     int regions() {
         return accesses.length;
     }

@@ -133,7 +133,8 @@ final class AdaptiveDecider implements PlacementDecider {
         if (trigger == MoveTrigger.RUN) {
             Experience shared = intake.experience(item);
             int learned = item.learned.decide(item, plan, prices, shared);
-            item.virtual.move(Rule.LEARNED, learned, item.run.lastMillis(), prices, shared);
+            long known = item.run.lastMillis() + RunIntake.delayMillis(item.run.lastMillis(), now.toEpochMilli());
+            item.virtual.move(Rule.LEARNED, learned, known, prices, shared);
         }
         List<PlacementDecision> decisions = new ArrayList<>(2);
         proposals.decide(item, plan, prices, trigger, now).ifPresent(decisions::add);

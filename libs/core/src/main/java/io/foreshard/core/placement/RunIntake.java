@@ -1,6 +1,7 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.placement.RunObservation.PreviousRun;
+import java.time.Duration;
 
 /**
  * Turns the records of an item's runs into accesses, and books them with the virtual placements and the lengths of runs. Every access is booked once, even if
@@ -9,6 +10,15 @@ import io.foreshard.core.placement.RunObservation.PreviousRun;
  * @param configured the prices of an item of which nothing was measured
  */
 record RunIntake(RegionPrices configured, double moveCostPerMiB, Population population) {
+
+    /** Older records belong to logs that are added once, and say nothing about how soon a rule can follow. */
+    private static final long MAX_DELAY_MILLIS = Duration.ofHours(3).toMillis();
+
+    /** Returns how long after an access the planner has learned of it. No rule can follow it sooner, and one that seemed to would beat every forecast. */
+    static long delayMillis(long accessMillis, long nowMillis) {
+        long age = nowMillis - accessMillis;
+        return age > 0 && age <= MAX_DELAY_MILLIS ? age : 0;
+    }
 
     /** Returns whether the record held anything new. */
     boolean take(ItemPlacement item, RunObservation run, long nowMillis) {
@@ -20,14 +30,15 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         }
         item.price.measureAccess(run.roundTripsPerAccess());
         reclassify(item);
-        run.previous().ifPresent(previous -> finish(item, previous, nowMillis));
+        long delayMillis = delayMillis(last, nowMillis);
+        run.previous().ifPresent(previous -> finish(item, previous, nowMillis, delayMillis));
         int region = item.touch(run.region(), nowMillis);
         boolean same = progress.isSameRun(region, start);
         if (same && run.length() <= progress.length()) {
             return false;
         }
         if (same) {
-            grow(item, new Growth(region, progress.length(), run.length(), progress.lastMillis(), last));
+            grow(item, new Growth(region, progress.length(), run.length(), progress.lastMillis(), last), delayMillis);
         } else {
             // The analyzers of the releases up to 0.3 began a run with an access of any age, and such runs are in
             // stored state.
@@ -35,14 +46,14 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             if (progress.known()) {
                 item.timetable.add(new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));
             }
-            growFromStart(item, new Growth(region, 0, run.length(), Math.min(begin, last), last));
+            growFromStart(item, new Growth(region, 0, run.length(), Math.min(begin, last), last), delayMillis);
         }
         progress.set(region, start, last, run.length());
         return true;
     }
 
     /** Books the tail of the previous run, which no record has reported yet. */
-    private void finish(ItemPlacement item, PreviousRun previous, long nowMillis) {
+    private void finish(ItemPlacement item, PreviousRun previous, long nowMillis, long delayMillis) {
         RunProgress progress = item.run;
         long start = previous.start().toEpochMilli();
         long end = previous.end().toEpochMilli();
@@ -51,9 +62,12 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         }
         int region = item.touch(previous.region(), nowMillis);
         if (!progress.isSameRun(region, start)) {
-            growFromStart(item, new Growth(region, 0, previous.length(), start, end));
+            growFromStart(item, new Growth(region, 0, previous.length(), start, end), delayMillis);
         } else if (previous.length() > progress.length()) {
-            grow(item, new Growth(region, progress.length(), previous.length(), progress.lastMillis(), end));
+            grow(
+                    item,
+                    new Growth(region, progress.length(), previous.length(), progress.lastMillis(), end),
+                    delayMillis);
         }
         if (progress.end(region, start, end, previous.length())) {
             // An item's first run began with the log, and not with a visit, so it says nothing about the length of
@@ -70,10 +84,10 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
     }
 
     /** The time of a run's first access is known exactly. */
-    private void growFromStart(ItemPlacement item, Growth run) {
-        book(item, new Growth(run.region(), 0, 1, run.fromMillis(), run.fromMillis()));
+    private void growFromStart(ItemPlacement item, Growth run, long delayMillis) {
+        book(item, new Growth(run.region(), 0, 1, run.fromMillis(), run.fromMillis()), delayMillis);
         if (run.after() > 1) {
-            grow(item, new Growth(run.region(), 1, run.after(), run.fromMillis(), run.untilMillis()));
+            grow(item, new Growth(run.region(), 1, run.after(), run.fromMillis(), run.untilMillis()), delayMillis);
         }
     }
 
@@ -81,22 +95,25 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
      * The analyzer publishes a run at its first access in each window. So if a growth reaches into another hour, all its accesses but the last belong to the
      * hour in which it began. That matters to the rules that have moved in between.
      */
-    private void grow(ItemPlacement item, Growth growth) {
+    private void grow(ItemPlacement item, Growth growth, long delayMillis) {
         int region = growth.region();
         long until = growth.untilMillis();
         long hourEnd = HorizonPlan.endOfHour(growth.fromMillis());
         if (growth.count() > 1 && until < hourEnd) {
-            book(item, growth);
+            book(item, growth, delayMillis);
             return;
         }
         if (growth.count() > 1) {
-            book(item, new Growth(region, growth.before(), growth.after() - 1, growth.fromMillis(), hourEnd - 1));
+            book(
+                    item,
+                    new Growth(region, growth.before(), growth.after() - 1, growth.fromMillis(), hourEnd - 1),
+                    delayMillis);
         }
-        book(item, new Growth(region, growth.after() - 1, growth.after(), until, until));
+        book(item, new Growth(region, growth.after() - 1, growth.after(), until, until), delayMillis);
     }
 
-    private void book(ItemPlacement item, Growth growth) {
-        AccessCosts prices = prices(item);
+    private void book(ItemPlacement item, Growth growth, long delayMillis) {
+        AccessCosts prices = prices(item).delayedBy(delayMillis);
         if (item.isFirstVisit(growth.region())) {
             population.firstVisits.book(growth);
         }
