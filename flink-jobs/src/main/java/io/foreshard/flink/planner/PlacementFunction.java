@@ -48,6 +48,9 @@ final class PlacementFunction
 
     private static final long serialVersionUID = 1L;
 
+    /** The clock time that shippers, analyzer and Kafka may take for a run that is not late. */
+    private static final Duration PUNCTUAL = Duration.ofMinutes(1);
+
     private final PlannerSettings settings;
     private final long submittedMillis;
 
@@ -180,7 +183,7 @@ final class PlacementFunction
             return;
         }
         PlannedItem item = known.get();
-        Instant now = item.advance(eventMillis);
+        Instant now = item.advance(decisionMillis(record, eventMillis, context.currentWatermark()));
         // A score or a tick of the present may have overtaken old runs, which must still move nothing.
         Instant happened = record.value() instanceof AccessRun ? Instant.ofEpochMilli(eventMillis) : now;
         Dispatch.Mode mode = mode(happened, context.timerService());
@@ -194,6 +197,15 @@ final class PlacementFunction
         finish(item, decisions, now, dispatch, context.timerService());
         items.remember(record.id());
         send(dispatch, context, out);
+    }
+
+    /** A run from a late log is decided on in the present, so that the planner knows how late it can follow. Punctual and old runs keep their own time. */
+    private long decisionMillis(PlannerRecord record, long eventMillis, long watermark) {
+        long punctual = settings.timeScale().toEventDuration(PUNCTUAL).toMillis();
+        boolean late = record.value() instanceof AccessRun
+                && watermark > eventMillis + punctual
+                && watermark <= eventMillis + settings.catchUpBound().toMillis();
+        return late ? watermark : eventMillis;
     }
 
     private Optional<PlannedItem> begin(PlannerRecord record, long eventMillis) throws Exception {
