@@ -364,8 +364,8 @@ final class ItemEvaluation {
         if (open >= upTo) {
             return List.of();
         }
-        item.metrics().windowsClosed.inc(upTo - open);
         List<Anomaly> anomalies = analyzer.closeWindows(item.state(), upTo, profiles);
+        item.metrics().windowsClosed.inc(item.state().firstOpenWindow().orElse(upTo) - open);
         if (anomalies.isEmpty()) {
             return anomalies;
         }

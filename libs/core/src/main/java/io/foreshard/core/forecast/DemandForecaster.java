@@ -53,6 +53,12 @@ public final class DemandForecaster {
         return new DemandSeries(options.historyWindows(), firstWindow, prior);
     }
 
+    /** Closes the windows that have ended when event time is in the given one, except those that a {@linkplain LogDelay late log} is still to fill. */
+    public void closeReported(DemandSeries series, long present, ClosedWindow.Judge judge) {
+        series.present = present;
+        close(series, present - series.delay.windows(), judge);
+    }
+
     /** Closes all windows before {@code upTo}; any number of empty ones costs no more than two days of them, and some milliseconds at most where models are fitted. */
     public void close(DemandSeries series, long upTo, ClosedWindow.Judge judge) {
         long lastActive = series.history.lastActiveBefore(series.next);
@@ -64,6 +70,7 @@ public final class DemandForecaster {
             if (empty == 0) {
                 lastActive = series.next;
                 closeOne(series, series.history.total(series.next), judge);
+                series.delay.onActiveWindowClosed();
                 nextActive = series.history.nextActive(series.next);
             } else if (series.next > lastActive + SCORED_EMPTY_WINDOWS) {
                 skipEmpty(series, empty);

@@ -16,16 +16,23 @@ public final class DemandSeries {
     static final double SLOW_HALF_LIFE = 96;
     private static final Fading FAST = new Fading(FAST_HALF_LIFE);
     private static final Fading SLOW = new Fading(SLOW_HALF_LIFE);
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+
+    /** The version of the releases up to 0.3. */
+    private static final int WITHOUT_DELAY = 2;
 
     final RegionHistory history;
     final LevelFilter fast;
     final LevelFilter slow;
     final ModelTrack[] tracks = new ModelTrack[DemandModel.ALL.length];
+    final LogDelay delay = new LogDelay();
     DemandModel chosen = DemandModel.LEVEL;
     long next;
     long closedWindows;
     int outliersInRow;
+
+    /** The window that event time has reached. It is not stored, because windows are closed before accesses are added. */
+    long present = Long.MIN_VALUE;
 
     @Nullable
     SeriesForecaster fitted;
@@ -79,6 +86,7 @@ public final class DemandSeries {
         if (history.firstWindow() != oldest) {
             predicted = null;
         }
+        delay.onAccess(Math.max(present, next) - window);
         if (added == RegionHistory.Added.COUNTED && window < next) {
             long age = next - 1 - window;
             predicted = null;
@@ -121,7 +129,7 @@ public final class DemandSeries {
         out.signedVarint(next - history.newestWindow());
         out.varint(closedWindows);
         out.bits(outliersInRow, 4);
-        out.flag(false); // unused
+        delay.writeTo(out);
         out.bits(chosen.code(), 3);
         fast.writeTo(out);
         slow.writeTo(out);
@@ -163,12 +171,19 @@ public final class DemandSeries {
 
     /** Reads what {@link #writeTo} appended. */
     public static DemandSeries readFrom(PackedInput in) {
-        in.version(4, VERSION, "demand series");
+        long version = in.bits(4);
+        if (version < WITHOUT_DELAY || version > VERSION) {
+            throw new IllegalArgumentException("demand series of version " + version + ": expected " + VERSION);
+        }
         DemandSeries series = new DemandSeries(RegionHistory.readFrom(in), Prior.VAGUE);
         series.next = series.history.newestWindow() + in.signedVarint();
         series.closedWindows = in.varint();
         series.outliersInRow = (int) in.bits(4);
-        in.flag();
+        if (version == WITHOUT_DELAY) {
+            in.flag(); // release 0.1 noted here that it had reported a spike
+        } else {
+            series.delay.readFrom(in);
+        }
         series.chosen = DemandModel.ofCode((int) in.bits(3));
         series.fast.readFrom(in);
         series.slow.readFrom(in);

@@ -100,6 +100,9 @@ final class OpenForecast {
         for (int i = 0; i <= open; i++) {
             beyond += series.history.total(series.next + i) - (i < open ? wholes[i] : 0);
         }
+        if (series.delay.windows() > 0) {
+            beyond = Math.max(0, beyond); // what is missing may still be on its way
+        }
         return beyond / (open + passed + Math.max(1, series.fast.windows()));
     }
 

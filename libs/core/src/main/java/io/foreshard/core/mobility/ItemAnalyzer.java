@@ -161,7 +161,7 @@ public final class ItemAnalyzer {
     }
 
     /**
-     * Closes all windows before {@code upToWindow}, at which the watermark stands, and judges them.
+     * Closes all windows before {@code upToWindow}, at which the watermark stands, and judges them. Those of a region whose log is late close that much later.
      *
      * @param populations learn from what the windows held
      */
@@ -174,8 +174,9 @@ public final class ItemAnalyzer {
         for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
             Region region = entry.getKey();
             DemandSeries series = entry.getValue();
-            maxClosed = Math.max(maxClosed, upToWindow - series.nextWindow());
+            long open = series.nextWindow();
             close(state, region, series, upToWindow, populations.of(region), anomalies);
+            maxClosed = Math.max(maxClosed, series.nextWindow() - open);
         }
         state.closedBefore = upToWindow;
         if (maxClosed > 0) {
@@ -196,7 +197,7 @@ public final class ItemAnalyzer {
             PopulationProfile population,
             List<Anomaly> anomalies) {
         long begin = series.nextWindow() - series.closedWindows();
-        forecaster(region).close(series, upToWindow, closed -> {
+        forecaster(region).closeReported(series, upToWindow, closed -> {
             for (int i = closed.windows() - 1; i >= 0; i--) {
                 population.observe(closed.window() - i - begin, closed.observed());
             }
