@@ -95,4 +95,24 @@ public record AnalyzerConfiguration(
         Duration longest = window.multipliedBy(MAX_HORIZON_WINDOWS);
         horizon = horizon.compareTo(longest) > 0 ? longest : horizon;
     }
+
+    /** Returns the same options with another family of fitted models. */
+    public AnalyzerConfiguration withForecastFamily(SeriesFamily family) {
+        return new AnalyzerConfiguration(
+                window,
+                horizon,
+                lateness,
+                idleTimeout,
+                catchUpBound,
+                readWeight,
+                writeWeight,
+                demandFloor,
+                anomaliesPerItemDay,
+                historyWindows,
+                maximumItemsPerCustomer,
+                family,
+                stateTimeToLive,
+                parallelism,
+                checkpointInterval);
+    }
 }

@@ -116,6 +116,23 @@ public final class Comparison {
                 placements);
     }
 
+    /** Counts those of the moves that {@link #plan} has returned which were ahead of demand: the next access came from their target, and the one before did not. */
+    public long countAhead(List<Move> moves) {
+        Map<ItemId, Region> latest = new HashMap<>();
+        Map<ItemId, Region> movedTo = new HashMap<>();
+        long ahead = 0;
+        int made = 0;
+        for (Access access : log.accesses()) {
+            for (; made < moves.size() && moves.get(made).timeMillis() < access.timestampMillis(); made++) {
+                movedTo.put(moves.get(made).item(), moves.get(made).target());
+            }
+            boolean awaited = access.region().equals(movedTo.remove(access.item()));
+            boolean changed = !access.region().equals(latest.put(access.item(), access.region()));
+            ahead += awaited && changed ? 1 : 0;
+        }
+        return ahead;
+    }
+
     /** Returns who gains from the moves that {@link #plan} has returned. */
     Gains gains(List<Move> moves) {
         return new Gains(log, moves, prices, assumptions);

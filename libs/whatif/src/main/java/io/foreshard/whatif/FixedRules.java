@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 /**
  * Sixteen simple rules that users would otherwise pick, each run over a whole log: the best of them in hindsight is what a
  * planner has to beat. The access that causes a move is still remote, and a rule starts no other move of an item while one is under way.
+ * If the log is delayed, a rule learns of each access that much later.
  */
 public final class FixedRules {
 
@@ -119,23 +120,32 @@ public final class FixedRules {
 
     private Timeline replay(String name, Supplier<Rule> start) {
         Timeline timeline = new Timeline(name, log, prices, assumptions);
-        long duration = assumptions.moveDuration().toMillis();
+        long delay = assumptions.logDelay().toMillis();
         Item[] items = new Item[starts.size()];
         Arrays.setAll(items, index -> new Item(start.get(), starts.get(index)));
-        for (int i = 0; i < times.length; i++) {
-            Item item = items[itemOf[i]];
-            if (duration == 0 || item.arrivalMillis < times[i]) {
-                item.place = item.target;
+        int served = 0;
+        for (int logged = 0; logged < times.length; logged++) {
+            long now = times[logged] + delay;
+            for (; served < times.length && (served <= logged || times[served] < now); served++) {
+                int place = placeAt(items[itemOf[served]], times[served]);
+                timeline.countAccess(times[served], accessPrices[regionOf[served]][place]);
             }
-            timeline.countAccess(times[i], accessPrices[regionOf[i]][item.place]);
-            int next = item.rule.next(times[i], regionOf[i], item.place);
+            Item item = items[itemOf[logged]];
+            int next = item.rule.next(times[logged], regionOf[logged], placeAt(item, now));
             if (next != item.place && item.target == item.place) {
                 item.target = next;
-                item.arrivalMillis = times[i] + duration;
+                item.arrivalMillis = now + assumptions.moveDuration().toMillis();
                 timeline.countMove(item.arrivalMillis);
             }
         }
         return timeline;
+    }
+
+    private int placeAt(Item item, long millis) {
+        if (assumptions.moveDuration().isZero() || item.arrivalMillis < millis) {
+            item.place = item.target;
+        }
+        return item.place;
     }
 
     /** Moves to a region after some accesses in a row; another number counts for the region with most accesses so far. */

@@ -54,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Analyzer and planner over a trace, event by event: accesses are analyzed and scored as the analyzer does it, the planner gets runs and scores
  * immediately, and its timers fire when they are due. A move takes the time that the {@link Assumptions} give it; one on probation happens when the next access
- * comes from its target before its deadline. Not thread-safe.
+ * comes from its target before its deadline. If the log is delayed, windows still close on time, as they do in a job that has punctual logs of other customers.
+ * Not thread-safe.
  */
 public final class Replay {
 
@@ -98,7 +99,8 @@ public final class Replay {
         this.forecast = forecast;
         this.moves = moves;
         this.prices = new RegionPrices(topology, settings.moveCostRoundTrips());
-        AnalyzerConfiguration shipped = SettingRecords.defaults(AnalyzerConfiguration.class);
+        AnalyzerConfiguration shipped =
+                SettingRecords.defaults(AnalyzerConfiguration.class).withForecastFamily(assumptions.forecastFamily());
         LiveParameters parameters = new LiveParameters(
                 topology, Map.of(), shipped.readWeight(), shipped.writeWeight(), shipped.demandFloor());
         AnalyzerOptions options = AnalyzerModel.options(shipped, parameters, settings.moveCostRoundTrips());
@@ -145,9 +147,10 @@ public final class Replay {
     /** When a move takes effect. All moves take equally long, so they end in the order in which they began. */
     private record Arrival(long millis, TrackedItem item, Move move) {}
 
-    /** Takes the next access; what was due before it is done first. */
+    /** Takes the next access, at the time at which the log delivers it; what was due before is done first. */
     public void accept(Access access) {
-        long now = access.timestampMillis();
+        long happened = access.timestampMillis();
+        long now = happened + assumptions.logDelay().toMillis();
         catchUp(now);
         TrackedItem item =
                 items.computeIfAbsent(access.item(), id -> new TrackedItem(id, assumptions.startOf(access), now));
@@ -157,7 +160,7 @@ public final class Replay {
         }
         analyzer.closeWindows(item.state, windows.indexOf(now), this::profileOf);
         int writes = access.isWrite() ? 1 : 0;
-        Accesses accesses = new Accesses(access.region(), now, now, 1 - writes, writes);
+        Accesses accesses = new Accesses(access.region(), happened, happened, 1 - writes, writes);
         AccessFacts facts = analyzer.onAccesses(item.state, accesses, profileOf(access.region()));
         boolean remote = !access.region().equals(item.placement.homeRegion());
         item.usedFromAfar |= remote;
@@ -168,9 +171,9 @@ public final class Replay {
         Optional<RunChange> run = facts.run().or(() -> analyzer.progress(item.state, accesses, remote));
         run.ifPresent(change -> onRun(item, change, now));
         if (!facts.anomalies().isEmpty()) {
-            score(item, ScoreTrigger.ANOMALY, now);
-        } else if (run.isPresent() && isRaised(item, now)) {
-            score(item, ScoreTrigger.REMOTE_RUN, now);
+            score(item, ScoreTrigger.ANOMALY, happened, now);
+        } else if (run.isPresent() && isRaised(item, happened)) {
+            score(item, ScoreTrigger.REMOTE_RUN, happened, now);
         }
         long windowEnd = windows.endOf(windows.indexOf(now));
         if (item.scoreDue > windowEnd) {
@@ -238,16 +241,17 @@ public final class Replay {
                 || last == null
                 || last.differsFrom(outlook, item.placement.home())
                 || now - last.windowEndMillis() >= refreshMillis) {
-            score(item, anomaly ? ScoreTrigger.ANOMALY : ScoreTrigger.SCHEDULED, now);
+            score(item, anomaly ? ScoreTrigger.ANOMALY : ScoreTrigger.SCHEDULED, now, now);
         }
         if (outlook.score() > 0) {
             scoreAt(item, now + Math.min(windows.millis() * outlook.windowsUntilAccess(), refreshMillis));
         }
     }
 
-    private void score(TrackedItem item, ScoreTrigger trigger, long now) {
-        Assessment assessment = analyzer.assess(item.state, item.placement.home(), topology, now, trigger);
-        item.published = LastScore.of(assessment, now);
+    /** @param asOf the event time of the score, which for one that an access causes is the time of that access */
+    private void score(TrackedItem item, ScoreTrigger trigger, long asOf, long now) {
+        Assessment assessment = analyzer.assess(item.state, item.placement.home(), topology, asOf, trigger);
+        item.published = LastScore.of(assessment, asOf);
         ScoreObservation published = ScoreObservation.of(assessment);
         ScoreObservation score = new ScoreObservation(
                 published.windowEnd(),
@@ -312,6 +316,6 @@ public final class Replay {
         Home home = new Home(partitionIn(target), item.placement.home().epoch() + 1);
         item.moving = false;
         decider.onHomeChanged(item.placement, home, time);
-        score(item, ScoreTrigger.SCHEDULED, now);
+        score(item, ScoreTrigger.SCHEDULED, now, now);
     }
 }

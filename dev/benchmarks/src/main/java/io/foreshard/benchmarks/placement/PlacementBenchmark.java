@@ -1,25 +1,32 @@
 package io.foreshard.benchmarks.placement;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.ExpectedDemand;
+import io.foreshard.core.forecast.series.SeriesFamily;
 import io.foreshard.core.placement.PlacementSettings;
 import io.foreshard.report.Report;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.Assumptions;
 import io.foreshard.whatif.Comparison;
+import io.foreshard.whatif.DailyHabit;
 import io.foreshard.whatif.RoundTrips;
 import io.foreshard.whatif.Tides;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,6 +51,22 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             description = "CSV with a header and columns timestamp_ms,customer_id,region,data_item, or another form "
                     + "that scripts/whatif reads; default: generated weeks in which demand moves between eight regions")
     private @Nullable Path trace;
+
+    @Option(
+            names = "--habit",
+            description = "generate customers with this daily habit instead: ${COMPLETION-CANDIDATES}")
+    private @Nullable DailyHabit habit;
+
+    @Option(
+            names = "--log-delay",
+            paramLabel = "DURATION",
+            description = "how long after an access the planner and the rules learn of it; default ${DEFAULT-VALUE}")
+    private String logDelay = "0s";
+
+    @Option(
+            names = "--model",
+            description = "as analyzer.forecastFamily: ${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+    private SeriesFamily model = Assumptions.DEFAULT.forecastFamily();
 
     @Option(names = "--seed", description = "of the generated trace; default ${DEFAULT-VALUE}")
     private long seed = 1;
@@ -85,15 +108,19 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         if (customers < 1 || customers > 10_000) {
             throw new IllegalArgumentException("--customers " + customers + ": expected 1 to 10,000");
         }
-        AccessLog log = trace == null ? Tides.generate(seed, DAYS, customers, 1) : AccessLog.read(trace, progress::log);
+        if (trace != null && habit != null) {
+            throw new IllegalArgumentException("--trace and --habit both name the accesses: expected one of them");
+        }
+        Assumptions assumptions = new Assumptions(null, Duration.ZERO, DurationText.parse(logDelay), model);
+        AccessLog log = trace == null ? generate() : AccessLog.read(trace, progress::log);
         if (log.skipped().count() > 0) {
             progress.log("%s", log.skipped());
         }
         Topology topology = RoundTrips.read(roundTrips, log.regions());
-        Comparison comparison = new Comparison(log, topology, cost, progress::log);
+        Comparison comparison = new Comparison(log, topology, cost, assumptions, progress::log);
         PlacementSettings shipped =
                 settings(cost, DEFAULTS.scoreHigh(), DEFAULTS.cooldown(), DEFAULTS.leadTime(), DEFAULTS.tickInterval());
-        comparison.plan("Foreshard", shipped);
+        String summary = planAndDescribe(comparison, shipped);
         List<Comparison.Move> moves =
                 comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
         if (decisions != null) {
@@ -102,9 +129,28 @@ public final class PlacementBenchmark extends BenchmarkCommand {
         comparison.plan("Foreshard, means in place of forecasts", shipped, PlacementBenchmark::mean);
         WhatIfResult result = comparison.result(trace == null ? "generated, seed " + seed : trace.toString(), true);
         result.print(console().getOut());
+        console().getOut().println(summary);
+        console().getOut().flush();
         if (out != null) {
             Report.writeJson(result, out);
         }
+    }
+
+    private AccessLog generate() {
+        return habit == null ? Tides.generate(seed, DAYS, customers, 1) : habit.generate(seed, DAYS, customers);
+    }
+
+    private static String planAndDescribe(Comparison comparison, PlacementSettings settings) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long startNanos = threads.getCurrentThreadCpuTime();
+        List<Comparison.Move> moves = comparison.plan("Foreshard", settings);
+        double cpuSeconds = (threads.getCurrentThreadCpuTime() - startNanos) / 1e9;
+        return String.format(
+                Locale.ROOT,
+                "Foreshard made %,d of its %,d moves ahead of demand. Its replay took %.1f s of CPU time.",
+                comparison.countAhead(moves),
+                moves.size(),
+                cpuSeconds);
     }
 
     /** The planner's defaults, but only costs hold a move back. */

@@ -43,13 +43,8 @@ final class PlacementReplay {
      *
      * @param records from an access to the decision about it
      * @param migration from a request to its commit
-     * @param log from an access to its arrival at the analyzer, whose windows close on time
      */
-    record Delays(Duration records, Duration migration, Duration log) {
-        Delays(Duration records, Duration migration) {
-            this(records, migration, Duration.ZERO);
-        }
-    }
+    record Delays(Duration records, Duration migration) {}
 
     /** What happened to one kind of customers after the warm-up. */
     static final class Tally {
@@ -244,12 +239,7 @@ final class PlacementReplay {
         item.committedTo = null;
         item.last = access.region();
         showDemand(item, access);
-        Instant happened = now;
-        if (delays.log().isZero()) {
-            analyze(item, access, happened);
-        } else {
-            at(now.plus(delays.log()), () -> analyze(item, access, happened));
-        }
+        analyze(item, access, now);
     }
 
     private boolean holds(Map<Region, Instant> cache, Region region) {
