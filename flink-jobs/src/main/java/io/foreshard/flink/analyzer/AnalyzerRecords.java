@@ -45,8 +45,20 @@ final class AnalyzerRecords {
                 .setObserved(item.state().counts(first, OBSERVED_WINDOWS).entrySet().stream()
                         .map(counts -> new ObservedDemand(counts.getKey().name(), counts.getValue()))
                         .toList())
-                .setScore(assessment == null ? null : score(item.id(), assessment, "query"))
+                .setScore(assessment == null ? null : withFullModelNames(item, score(item.id(), assessment, "query")))
                 .build();
+    }
+
+    /** Published scores name only the kind of a model, so that readers can group by it. */
+    private static MobilityScore withFullModelNames(ItemContext item, MobilityScore score) {
+        List<RegionForecast> forecasts = score.getForecasts().stream()
+                .map(forecast -> RegionForecast.newBuilder(forecast)
+                        .setModel(item.state()
+                                .describeFittedModel(new Region(forecast.getRegion()))
+                                .orElse(forecast.getModel()))
+                        .build())
+                .toList();
+        return MobilityScore.newBuilder(score).setForecasts(forecasts).build();
     }
 
     /** @param cause place of the access, or {@link #windowCause} */

@@ -23,7 +23,11 @@ record DemandReport(ItemDemand reported, TimeScale scale) {
     /** Returns the demand of each region, the busiest first. */
     List<Demand> byRegion() {
         return reported.getObserved().stream()
-                .map(region -> new Demand(region.getRegion(), observed(region), forecast(region)))
+                .map(region -> new Demand(
+                        region.getRegion(),
+                        observed(region),
+                        forecast(region),
+                        forecastOf(region).map(RegionForecast::getModel).orElse(null)))
                 .sorted(Comparator.comparingDouble(demand -> -sum(demand.observed())))
                 .toList();
     }
@@ -38,15 +42,19 @@ record DemandReport(ItemDemand reported, TimeScale scale) {
     private List<Window> forecast(ObservedDemand region) {
         int present = region.getCounts().size() - 1;
         List<Window> windows = new ArrayList<>();
-        for (RegionForecast forecast : score().map(MobilityScore::getForecasts).orElse(List.of())) {
-            if (forecast.getRegion().equals(region.getRegion())) {
-                double weight = forecast.getAccessWeight() > 0 ? forecast.getAccessWeight() : 1;
-                for (Number mean : forecast.getWindowMeans()) {
-                    windows.add(window(present + windows.size(), mean.doubleValue() / weight));
-                }
+        forecastOf(region).ifPresent(forecast -> {
+            double weight = forecast.getAccessWeight() > 0 ? forecast.getAccessWeight() : 1;
+            for (Number mean : forecast.getWindowMeans()) {
+                windows.add(window(present + windows.size(), mean.doubleValue() / weight));
             }
-        }
+        });
         return windows;
+    }
+
+    private Optional<RegionForecast> forecastOf(ObservedDemand region) {
+        return score().map(MobilityScore::getForecasts).orElse(List.of()).stream()
+                .filter(forecast -> forecast.getRegion().equals(region.getRegion()))
+                .findFirst();
     }
 
     private Window window(int index, double accesses) {
@@ -86,6 +94,14 @@ record DemandReport(ItemDemand reported, TimeScale scale) {
                 .findFirst()
                 .ifPresent(windows -> sentences.add("Accesses expected in the next " + span(windows) + ": "
                         + list(regions, demand -> Words.decimal(sum(demand.forecast()))) + "."));
+        List<String> models = regions.stream()
+                .filter(demand -> demand.model() != null)
+                .map(demand -> demand.model() + " for " + demand.region())
+                .toList();
+        if (!models.isEmpty()) {
+            sentences.add(
+                    (models.size() == 1 ? "Forecast model: " : "Forecast models: ") + String.join(", ", models) + ".");
+        }
         return sentences;
     }
 

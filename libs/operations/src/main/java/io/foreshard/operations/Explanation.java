@@ -79,8 +79,16 @@ public record Explanation(
      */
     public record Stay(String code, String text, @Nullable Instant until) {}
 
-    /** The accesses of one item from one region, window by window with the oldest first. */
-    public record Demand(String region, List<Window> observed, List<Window> forecast) {
+    /**
+     * The accesses of one item from one region, window by window with the oldest first.
+     *
+     * @param model the name of the model that has made the forecast; absent if there is no forecast
+     */
+    public record Demand(
+            String region,
+            List<Window> observed,
+            List<Window> forecast,
+            @Nullable String model) {
 
         public Demand {
             observed = List.copyOf(observed);

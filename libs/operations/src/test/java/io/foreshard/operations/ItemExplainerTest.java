@@ -158,13 +158,15 @@ class ItemExplainerTest {
                         List.of(new Explanation.Window(eleven, NOW, 4), new Explanation.Window(NOW, one, 1)),
                         List.of(
                                 new Explanation.Window(NOW, one, 3),
-                                new Explanation.Window(one, one.plusSeconds(3_600), 1.5))),
+                                new Explanation.Window(one, one.plusSeconds(3_600), 1.5)),
+                        "ARIMA(1,0,1)"),
                 item.demand().get(0));
         assertEquals(
                 List.of(
                         "It lives in eu-1 in eu, the home of its customer.",
                         "Accesses in the last 2 h: 5 from us, 2 from eu.",
                         "Accesses expected in the next 2 h: 4.5 from us, 0.0 from eu.",
+                        "Forecast model: ARIMA(1,0,1) for us.",
                         "Its mobility score is 0.012, and a move needs at least 0.3. The next regular score is due at"
                                 + " 2026-03-01T13:05:00Z (in 65 min).",
                         "It does not move now, though us asks for it: the reason. The outlook."),
@@ -177,7 +179,7 @@ class ItemExplainerTest {
                 .setMean(0)
                 .setLower(0)
                 .setUpper(0)
-                .setModel("")
+                .setModel("ARIMA(1,0,1)")
                 .setWindowMeans(List.of(6f, 3f))
                 .setAccessWeight(2)
                 .build();

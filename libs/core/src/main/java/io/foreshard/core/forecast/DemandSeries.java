@@ -4,6 +4,7 @@ import io.foreshard.core.forecast.series.SeriesForecaster;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import io.foreshard.core.window.RegionHistory;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,11 @@ public final class DemandSeries {
     /** How many windows were closed since the first access. */
     public long closedWindows() {
         return closedWindows;
+    }
+
+    /** Names the fitted model for people, if that is the one that forecasts. */
+    public Optional<String> describeFittedModel() {
+        return Optional.ofNullable(chosen == DemandModel.FITTED ? fitted : null).map(SeriesForecaster::describe);
     }
 
     /** Adds accesses; those of a closed window correct it as long as the history holds it. */

@@ -83,6 +83,11 @@ public final class ItemState {
         return counts;
     }
 
+    /** Names the fitted model of a region for people, if that is the one that forecasts. */
+    public Optional<String> describeFittedModel(Region region) {
+        return Optional.ofNullable(series.get(region)).flatMap(DemandSeries::describeFittedModel);
+    }
+
     /** The first window that is not closed for every region; empty before the first access. */
     public OptionalLong firstOpenWindow() {
         long first = Long.MAX_VALUE;

@@ -23,6 +23,11 @@ final class ArimaComponent extends Component {
     }
 
     @Override
+    String describe() {
+        return "ARIMA" + model.order();
+    }
+
+    @Override
     double next(Tail tail) {
         return filter.next();
     }

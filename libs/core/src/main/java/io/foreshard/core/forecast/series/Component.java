@@ -26,6 +26,11 @@ abstract class Component {
         return label;
     }
 
+    /** The name for people, with the orders of a model that has any. */
+    String describe() {
+        return label;
+    }
+
     /** How many of the latest values it reads. */
     int reach() {
         return 1;

@@ -4,6 +4,7 @@ import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
 import java.util.Arrays;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,11 @@ public final class SeriesForecaster {
     /** The name of the component of the largest weight. */
     public String model() {
         return components[combination.heaviest()].label();
+    }
+
+    /** Names all components for people, for example {@code ARIMA(1,0,1)} or {@code lags + smoothing}. The wording may change. */
+    public String describe() {
+        return Arrays.stream(components).map(Component::describe).distinct().collect(Collectors.joining(" + "));
     }
 
     /** The next value: a forecast of one step, cheaper. */
