@@ -32,7 +32,7 @@ import org.apache.flink.streaming.util.KeyedTwoInputStreamOperatorTestHarness;
 import org.apache.flink.util.OutputTag;
 
 /** One parallel instance of {@link ItemAnalysis} whose clock and watermark the test moves together. */
-final class AnalysisHarness implements AutoCloseable {
+public final class AnalysisHarness implements AutoCloseable {
 
     static final long HOUR = 3_600_000;
 
@@ -48,7 +48,7 @@ final class AnalysisHarness implements AutoCloseable {
         this.offset = offset;
     }
 
-    static AnalysisHarness open(Map<String, ?> settings) throws Exception {
+    public static AnalysisHarness open(Map<String, ?> settings) throws Exception {
         return open(create(settings, 0, new HashMapStateBackend()));
     }
 
@@ -87,13 +87,13 @@ final class AnalysisHarness implements AutoCloseable {
         return new AnalysisHarness(harness, offset);
     }
 
-    AnalysisHarness clock(long millis) throws Exception {
+    public AnalysisHarness clock(long millis) throws Exception {
         harness.setProcessingTime(millis);
         return this;
     }
 
     /** An access at its event time. */
-    AnalysisHarness access(String customer, String item, String region, long time) throws Exception {
+    public AnalysisHarness access(String customer, String item, String region, long time) throws Exception {
         return access(customer, item, region, time, Operation.READ);
     }
 
@@ -117,7 +117,8 @@ final class AnalysisHarness implements AutoCloseable {
         return this;
     }
 
-    AnalysisHarness map(MapScope scope, String customer, String item, String partition, long epoch) throws Exception {
+    public AnalysisHarness map(MapScope scope, String customer, String item, String partition, long epoch)
+            throws Exception {
         ShardMapChange change = ShardMapChange.newBuilder()
                 .setScope(scope)
                 .setCustomerId(customer)
@@ -156,7 +157,7 @@ final class AnalysisHarness implements AutoCloseable {
         return watermark(time - 1);
     }
 
-    AnalysisHarness watermark(long watermark) throws Exception {
+    public AnalysisHarness watermark(long watermark) throws Exception {
         harness.processBothWatermarks(new Watermark(watermark));
         return this;
     }
@@ -175,7 +176,7 @@ final class AnalysisHarness implements AutoCloseable {
         return offset;
     }
 
-    List<MobilityScore> scores() {
+    public List<MobilityScore> scores() {
         return harness.getOutput().stream()
                 .filter(StreamRecord.class::isInstance)
                 .map(record -> (MobilityScore) ((StreamRecord<?>) record).getValue())
@@ -186,7 +187,7 @@ final class AnalysisHarness implements AutoCloseable {
         return scores().stream().map(MobilityScore::getId).toList();
     }
 
-    List<AccessRun> runs() {
+    public List<AccessRun> runs() {
         return side(ItemAnalysis.RUNS);
     }
 
@@ -195,7 +196,7 @@ final class AnalysisHarness implements AutoCloseable {
     }
 
     /** Asks about a customer at the present time of the clock, and returns the answer. */
-    CustomerReport ask(QueryKind kind, String customer) throws Exception {
+    public CustomerReport ask(QueryKind kind, String customer) throws Exception {
         return ask(new CustomerQuery("query", kind, customer, null, harness.getProcessingTime()))
                 .orElseThrow();
     }
