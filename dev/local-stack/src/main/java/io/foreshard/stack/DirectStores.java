@@ -1,8 +1,6 @@
 package io.foreshard.stack;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PartitionConfiguration;
-import io.foreshard.configuration.Secret;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -12,9 +10,6 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMap;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -42,13 +37,6 @@ public record DirectStores(EtcdClient etcd, DefaultRule rule, Map<PartitionId, P
             }
         });
         return new DirectStores(etcd, rule, stores);
-    }
-
-    /** Opens a plain connection to a partition in PostgreSQL. */
-    public static Connection connect(PartitionConfiguration partition) throws SQLException {
-        String url = "jdbc:postgresql://" + partition.endpointFrom(partition.region()) + "/" + partition.database();
-        String password = partition.password().map(Secret::value).orElse("");
-        return DriverManager.getConnection(url, partition.user().orElseThrow(), password);
     }
 
     @Override

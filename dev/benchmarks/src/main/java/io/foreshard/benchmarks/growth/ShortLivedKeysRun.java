@@ -5,7 +5,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.stack.DirectStores;
+import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.PrometheusText;
@@ -113,7 +113,7 @@ final class ShortLivedKeysRun {
         long bytes = 0;
         for (PartitionConfiguration partition :
                 stack.configuration().partitions().values()) {
-            try (Connection connection = DirectStores.connect(partition);
+            try (Connection connection = Shop.connect(partition);
                     Statement statement = connection.createStatement();
                     ResultSet size = statement.executeQuery("SELECT pg_database_size(current_database())")) {
                 bytes += size.next() ? size.getLong(1) : 0;

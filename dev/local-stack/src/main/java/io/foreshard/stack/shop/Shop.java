@@ -2,17 +2,18 @@ package io.foreshard.stack.shop;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.Secret;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.servers.Programs;
 import io.foreshard.stack.Application;
-import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
 import io.foreshard.stack.StackException;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
@@ -63,8 +64,15 @@ public final class Shop {
         return shop;
     }
 
+    /** Opens a plain connection to a partition in PostgreSQL. */
+    public static Connection connect(PartitionConfiguration partition) throws SQLException {
+        String url = "jdbc:postgresql://" + partition.endpointFrom(partition.region()) + "/" + partition.database();
+        String password = partition.password().map(Secret::value).orElse("");
+        return DriverManager.getConnection(url, partition.user().orElseThrow(), password);
+    }
+
     private static void create(PartitionConfiguration partition, String schema) {
-        try (Connection connection = DirectStores.connect(partition);
+        try (Connection connection = connect(partition);
                 Statement statement = connection.createStatement()) {
             statement.execute(schema);
         } catch (SQLException e) {
