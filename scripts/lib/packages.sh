@@ -69,7 +69,45 @@ missing_frameworks() {
     for package in python3-django python3-django-redis python3-redis python3-limits ruby-actionpack ruby-activesupport ruby-redis \
         python3-flask python3-waitress python3-psycopg2 \
         php-cli php-redis php-illuminate-cache php-illuminate-redis php-illuminate-session; do
-        dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || echo "$package"
+        is_installed "$package" || echo "$package"
+    done
+}
+
+is_installed() {
+    dpkg-query -W -f '${Status}' "$1" 2>/dev/null | grep -q 'ok installed'
+}
+
+# The tests get a copy of rsyslog in target/rsyslog, and only its libraries are installed. The package itself would remove another logger, start at the
+# next boot, and on Ubuntu be confined to the system's own configuration and logs.
+unpack_rsyslog() {
+    local folder=$project/target/rsyslog package
+    ! "$folder/usr/sbin/rsyslogd" -v >/dev/null 2>&1 || return 0
+    command -v apt-get >/dev/null || fail "please put rsyslog with its Kafka module into $folder, laid out as in Debian's packages"
+    say "Unpacking into $folder: rsyslog rsyslog-kafka"
+    rm -rf "$folder" "$folder.new"
+    mkdir -p "$folder.new"
+    download_rsyslog "$folder.new" 2>/dev/null || {
+        as_root apt-get -qq update
+        download_rsyslog "$folder.new" || fail "apt-get could not download: rsyslog rsyslog-kafka"
+    }
+    # shellcheck disable=SC2046
+    install_packages $(missing_libraries_of rsyslog rsyslog-kafka | sort -u)
+    for package in "$folder.new"/*.deb; do
+        dpkg-deb --extract "$package" "$folder.new"
+        rm "$package"
+    done
+    mv "$folder.new" "$folder"
+}
+
+download_rsyslog() {
+    (cd "$1" && apt-get -qq download rsyslog rsyslog-kafka)
+}
+
+# The names of libraries differ from release to release.
+missing_libraries_of() {
+    local library
+    for library in $(LC_ALL=C apt-cache depends --important "$@" | sed -n 's/^ *Depends: \(lib\)/\1/p'); do
+        is_installed "$library" || echo "$library"
     done
 }
 
@@ -136,6 +174,7 @@ install_missing_to_run() {
 install_missing_to_test() {
     # shellcheck disable=SC2046
     install_packages $(missing_to_test | sort -u)
+    unpack_rsyslog
 }
 
 # After install_missing_to_run, which knows by then what there is.

@@ -15,7 +15,6 @@ import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
-import io.foreshard.servers.NginxServer;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -27,22 +26,29 @@ import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.soak.ShortLivedKeys;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -51,11 +57,11 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * share the stack, so each has customers of its own and breaks nothing.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RealTrafficIT {
 
     private static final Region HOME = new Region("us-east");
     private static final Region FAR = new Region("eu-west");
-    private static final String ADDRESS_IN_FAR = "198.51.100.8";
     private static final String COUNTER = "alice:visits";
     private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
     private static final Duration PROMISED = Duration.ofMinutes(1);
@@ -63,14 +69,7 @@ class RealTrafficIT {
     /** The first move also waits for jobs, consumers and connections that are still starting. */
     private static final Duration AT_START = Duration.ofMinutes(4);
 
-    private static final String MAPPING = """
-            accessLogs:
-              customer: path ~ ^/tenants/([^/]+)
-              region: remote_addr
-              aliases:
-                us-east: [192.0.2.0/24]
-                eu-west: [198.51.100.0/24]
-            """;
+    private static final Duration BATCH = Duration.ofSeconds(10);
 
     private TemporaryFolder folder;
     private LocalStack stack;
@@ -84,7 +83,7 @@ class RealTrafficIT {
     @BeforeAll
     void start() throws Exception {
         folder = TemporaryFolder.create("real-traffic-it");
-        Path mapping = Files.writeString(folder.resolve("mapping.yaml"), MAPPING);
+        Path mapping = ShippingRegion.EXAMPLE.resolve("mapping.yaml");
         StackOptions options = StackOptions.defaults(folder.resolve("run"))
                 .with(changed ->
                         changed.accessLogs = PolicyConfiguration.load(mapping).accessLogs());
@@ -127,18 +126,66 @@ class RealTrafficIT {
         }
     }
 
+    /** This test comes last, because its shared customer teaches the planner to wait for longer runs, which a slow item cannot bring within a minute. */
     @Test
-    void aCustomerFollowsTheUnchangedLinesOfNginx() throws Exception {
-        ItemId item = createAtHome("nginx");
-        try (NginxServer nginx = NginxServer.start(folder.resolve("nginx"))) {
-            int[] shipped = {0};
-            repeatUntilMoved(item, Duration.ofSeconds(1), PROMISED, () -> {
-                assertEquals(200, nginx.get("/tenants/" + item.customerId() + "/cart", ADDRESS_IN_FAR));
-                List<String> lines = nginx.accessLines();
-                kcat(lines.subList(shipped[0], lines.size()));
-                shipped[0] = lines.size();
-            });
+    @Order(Order.DEFAULT + 1)
+    @SuppressWarnings("try") // the tail only has to be open
+    void customersFollowTheLogsOfTwoNginxAlthoughOneShipperBatchesAndRestarts() throws Exception {
+        ItemId visitor = createAtHome("visitor");
+        ItemId emigrant = createAtHome("emigrant");
+        ItemId shared = createAtHome("shared");
+        Queue<MigrationRequest> requests = new ConcurrentLinkedQueue<>();
+        try (var america = new ShippingRegion(stack, HOME, Duration.ofSeconds(1), folder.resolve("america"));
+                var europe = new ShippingRegion(stack, FAR, BATCH, folder.resolve("europe"));
+                var tail = new TopicTail<>(
+                        stack.configuration(), Topic.MIGRATION_REQUESTS, MigrationRequest.class, requests::add)) {
+            ShippedTraffic traffic = new ShippedTraffic(Map.of(HOME, america, FAR, europe));
+            traffic.place(shared, HOME, FAR);
+            traffic.place(emigrant, HOME);
+            traffic.place(visitor, HOME);
+            traffic.sendFor(Duration.ofSeconds(3));
+            awaitHome(traffic, visitor, FAR, traffic.place(visitor, FAR));
+
+            // The visitor's last lines from Europe arrive after its return, and the emigrant's first ones have to wait
+            // too.
+            europe.stopShipper();
+            Instant emigration = traffic.place(emigrant, FAR);
+            traffic.sendFor(BATCH.dividedBy(2));
+            Instant homecoming = traffic.place(visitor, HOME);
+            traffic.sendFor(BATCH.dividedBy(2));
+            europe.startShipper();
+            awaitHome(traffic, emigrant, FAR, emigration);
+            awaitHome(traffic, visitor, HOME, homecoming);
+
+            traffic.sendFor(BATCH.multipliedBy(5).dividedBy(2));
+            traffic.awaitAllCounted(new Operator(stack));
         }
+        assertEquals(List.of("eu-west-1", "us-east-1"), targetsOf(visitor, requests));
+        assertEquals(List.of("eu-west-1"), targetsOf(emigrant, requests));
+        // The first batch may take the customer there and back, before its overlap with the other log is known.
+        assertTrue(targetsOf(shared, requests).size() <= 2, requests::toString);
+        try (Jedis sidecar = connect(FAR)) {
+            Stream.of(visitor, emigrant, shared).forEach(item -> assertEquals("three apples", sidecar.get(item.key())));
+        }
+    }
+
+    private void awaitHome(ShippedTraffic traffic, ItemId item, Region region, Instant arrival) {
+        traffic.sendUntil(
+                arrival.plus(PROMISED),
+                item + " is in " + region,
+                () -> regionOf(item).equals(region));
+        System.out.println(item + " is in " + region + " after "
+                + Duration.between(arrival, Instant.now()).toMillis() + " ms");
+    }
+
+    /** The planner requests the customer as a whole. The executor then adds a request for each item, which is left out here. */
+    private static List<String> targetsOf(ItemId item, Collection<MigrationRequest> requests) {
+        List<String> targets = requests.stream()
+                .filter(request -> request.getCustomerId().equals(item.customerId()) && request.getGroup() == null)
+                .map(MigrationRequest::getTargetPartition)
+                .toList();
+        System.out.println(item.customerId() + " was sent to " + targets);
+        return targets;
     }
 
     @Test

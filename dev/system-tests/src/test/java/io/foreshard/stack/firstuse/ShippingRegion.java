@@ -1,0 +1,87 @@
+package io.foreshard.stack.firstuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.Region;
+import io.foreshard.servers.ChildProcess;
+import io.foreshard.servers.NginxServer;
+import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The nginx of one region, and an rsyslog that sends its log to Kafka with the unchanged file of {@code examples/shipping}. Not thread-safe. */
+final class ShippingRegion implements AutoCloseable {
+
+    static final Path EXAMPLE = Release.CURRENT.project().resolve("examples/shipping");
+
+    /** {@code scripts/test --all} unpacks Debian's packages here, so that the machine keeps its own logger. */
+    private static final Path RSYSLOG = Release.CURRENT.project().resolve("target/rsyslog");
+
+    private final NginxServer nginx;
+    private final ChildProcess.Spec rsyslog;
+    private ChildProcess shipper;
+
+    ShippingRegion(LocalStack stack, Region region, Duration batch, Path folder) throws IOException {
+        List<String> command = command();
+        Object brokers = stack.configuration().kafka().clientProperties(region).get("bootstrap.servers");
+        this.nginx = NginxServer.start(folder);
+        this.rsyslog = ChildProcess.Spec.of("rsyslog of " + region, command, folder, folder.resolve("rsyslog.log"))
+                .withStop("TERM", Duration.ofMinutes(1))
+                .withEnvironment(Map.of(
+                        "ACCESS_LOG", nginx.accessLog().toString(),
+                        "KAFKA", String.valueOf(brokers),
+                        "TOPIC", "nginx-" + region,
+                        "BATCH_SECONDS", Long.toString(batch.toSeconds()),
+                        "STATE_FOLDER", folder.toString()));
+        this.shipper = ChildProcess.start(rsyslog);
+    }
+
+    private static List<String> command() throws IOException {
+        Path program = RSYSLOG.resolve("usr/sbin/rsyslogd");
+        assertTrue(Files.isExecutable(program), program + " is missing; scripts/test --all puts it there");
+        try (Stream<Path> files = Files.walk(RSYSLOG)) {
+            Path module = files.filter(file -> file.endsWith("omkafka.so"))
+                    .findFirst()
+                    .orElseThrow();
+            String configuration = EXAMPLE.resolve("rsyslog.conf").toString();
+            return List.of(program.toString(), "-n", "-iNONE", "-f", configuration, "-M", module.getParent() + "/");
+        }
+    }
+
+    void request(String customer) {
+        assertEquals(200, nginx.get(pathOf(customer), "192.0.2.7"));
+    }
+
+    /** Counts in nginx's own file, to which it appends a line just after it has answered. */
+    long linesOf(String customer) {
+        return nginx.accessLines().stream()
+                .filter(line -> line.contains(pathOf(customer)))
+                .count();
+    }
+
+    private static String pathOf(String customer) {
+        return "/tenants/" + customer + "/cart";
+    }
+
+    void stopShipper() {
+        shipper.stop();
+        assertEquals(0, shipper.exitCode());
+    }
+
+    void startShipper() {
+        shipper = ChildProcess.start(rsyslog);
+    }
+
+    @Override
+    public void close() {
+        shipper.close();
+        nginx.close();
+    }
+}
