@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.BasicTypeInfo;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
@@ -37,7 +38,7 @@ public final class AnalysisHarness implements AutoCloseable {
     static final long HOUR = 3_600_000;
 
     /** A whole hour, and midnight. */
-    static final long START = 20_000L * 24 * HOUR;
+    public static final long START = 20_000L * 24 * HOUR;
 
     private final KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, MobilityScore> harness;
     private long offset;
@@ -97,7 +98,7 @@ public final class AnalysisHarness implements AutoCloseable {
         return access(customer, item, region, time, Operation.READ);
     }
 
-    AnalysisHarness access(String customer, String item, String region, long time, Operation operation)
+    public AnalysisHarness access(String customer, String item, String region, long time, Operation operation)
             throws Exception {
         int write = operation == Operation.WRITE ? 1 : 0;
         return accesses(customer, item, new AccessSegment(region, time, time, 1 - write, write, 0, offset++));
@@ -181,6 +182,17 @@ public final class AnalysisHarness implements AutoCloseable {
                 .filter(StreamRecord.class::isInstance)
                 .map(record -> (MobilityScore) ((StreamRecord<?>) record).getValue())
                 .toList();
+    }
+
+    /** Returns the runs and then the scores that were published since the last call, and forgets them. */
+    public List<SpecificRecord> takeRunsAndScores() {
+        List<SpecificRecord> published = new ArrayList<>(runs());
+        if (!published.isEmpty()) {
+            harness.getSideOutput(ItemAnalysis.RUNS).clear();
+        }
+        published.addAll(scores());
+        harness.getOutput().clear();
+        return published;
     }
 
     List<String> scoreIds() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.BasicTypeInfo;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
@@ -31,7 +32,7 @@ import org.apache.flink.streaming.util.KeyedBroadcastOperatorTestHarness;
 import org.apache.flink.util.OutputTag;
 
 /** One parallel instance of {@link PlacementFunction}, whose clock and event time the test moves together. */
-final class PlacementHarness implements AutoCloseable {
+public final class PlacementHarness implements AutoCloseable {
 
     static final Instant MIDNIGHT = Instant.parse("2026-01-12T00:00:00Z");
     private static final Duration DAY = Duration.ofDays(1);
@@ -51,7 +52,7 @@ final class PlacementHarness implements AutoCloseable {
         harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
     }
 
-    static PlacementHarness open(Map<String, ?> settings) throws Exception {
+    public static PlacementHarness open(Map<String, ?> settings) throws Exception {
         PlacementHarness opened = new PlacementHarness(settings, Instant.EPOCH);
         opened.harness.open();
         return opened;
@@ -77,7 +78,7 @@ final class PlacementHarness implements AutoCloseable {
     }
 
     /** Event time and the clock reach a time. */
-    PlacementHarness reach(Instant time) throws Exception {
+    public PlacementHarness reach(Instant time) throws Exception {
         harness.setProcessingTime(time.toEpochMilli());
         return watermark(time);
     }
@@ -123,6 +124,18 @@ final class PlacementHarness implements AutoCloseable {
 
     List<MigrationRequest> requests() {
         return harness.extractOutputValues();
+    }
+
+    /** Takes a record of one of the planner's topics. */
+    public PlacementHarness read(SpecificRecord record) throws Exception {
+        return give(PlannerRecord.of(record));
+    }
+
+    /** Returns the requests since the last call, and forgets them. */
+    public List<MigrationRequest> takeRequests() {
+        List<MigrationRequest> requests = requests();
+        harness.getOutput().clear();
+        return requests;
     }
 
     List<PrefetchHint> hints() {
