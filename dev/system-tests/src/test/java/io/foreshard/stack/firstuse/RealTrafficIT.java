@@ -163,7 +163,8 @@ class RealTrafficIT {
         assertEquals(List.of("eu-west-1", "us-east-1"), targetsOf(visitor, requests));
         assertEquals(List.of("eu-west-1"), targetsOf(emigrant, requests));
         // The first batch may take the customer there and back, before its overlap with the other log is known.
-        assertTrue(targetsOf(shared, requests).size() <= 2, requests::toString);
+        List<String> ofShared = targetsOf(shared, requests);
+        assertTrue(ofShared.size() <= 2, "the shared customer commutes: " + ofShared);
         try (Jedis sidecar = connect(FAR)) {
             Stream.of(visitor, emigrant, shared).forEach(item -> assertEquals("three apples", sidecar.get(item.key())));
         }
