@@ -193,3 +193,63 @@ groups:
         annotations:
           summary: '{{ $value | humanize }} records wait for the job {{ $labels.job_name }}.'
           runbook_url: docs/runbook.md#scores-and-moves-are-late
+
+  # One operator of the analyzer exports these metrics. "max by" and "sum by" drop Flink's labels, which change with every restart.
+  - name: foreshard-access-logs
+    rules:
+      # Silence only counts while another region continues, and traffic that fades out for the night does not reach 1,000 accesses in its last hour.
+      - alert: ForeshardLogStopped
+        expr: |
+          max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_silenceSeconds)
+            - scalar(min(flink_taskmanager_job_task_operator_logRegion_silenceSeconds))
+          > 900 + 2 * max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_delaySeconds)
+          and max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour) >= 1000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The busy log of {{ $labels.logRegion }} has stopped, while other regions continue.'
+          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+      # This also covers a region that never had an access, and a shipper that all regions share.
+      - alert: ForeshardLogSilent
+        expr: max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_silenceSeconds) > 86400
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: 'No access has come from {{ $labels.logRegion }} for more than a day.'
+          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+      # Raise the threshold if a log is late by design, as a CDN's is.
+      - alert: ForeshardLogDelayed
+        expr: |
+          max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_delaySeconds) > 600
+          and max by (logRegion) (flink_taskmanager_job_task_operator_logRegion_silenceSeconds) < 900
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The accesses of {{ $labels.logRegion }} are {{ $value | humanizeDuration }} old when the analyzer reads them.'
+          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+      - alert: ForeshardLogRejected
+        expr: |
+          sum by (logRegion) (increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion!="_unknown"}[1h]))
+          / (sum by (logRegion) (increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected[1h]))
+            + sum by (logRegion) (increase(flink_taskmanager_job_task_operator_logRegion_accepted[1h]))) > 0.05
+          and sum by (logRegion) (increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected[1h])) >= 100
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the records of {{ $labels.logRegion }} were rejected in the last hour.'
+          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+      - alert: ForeshardLogWithoutRegion
+        expr: |
+          sum(increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="_unknown"}[1h]))
+          / (sum(increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected[1h]))
+            + sum(increase(flink_taskmanager_job_task_operator_logRegion_accepted[1h]))) > 0.05
+          and sum(increase(flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="_unknown"}[1h])) >= 100
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of all records were rejected in the last hour before their region was known.'
+          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected

@@ -132,3 +132,101 @@ tests:
             exp_annotations:
               summary: The job MigrationPlanner does not run, or Flink is not scraped.
               runbook_url: docs/runbook.md#scores-and-moves-are-late
+
+  - name: a busy log that stops is reported, but neither a quiet night nor the pause between two batches is
+    interval: 1m
+    input_series:
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="running"}', values: '1x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="running"}', values: '1x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="running"}', values: '5000x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="stopped"}', values: '0+60x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="stopped"}', values: '1x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="stopped"}', values: '5000x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="night"}', values: '0+60x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="night"}', values: '1x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="night"}', values: '40x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="hourly"}', values: '0+60x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="hourly"}', values: '1800x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="hourly"}', values: '5000x40'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: ForeshardLogStopped, exp_alerts: []}
+      - eval_time: 40m
+        alertname: ForeshardLogStopped
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: stopped}
+            exp_annotations:
+              summary: The busy log of stopped has stopped, while other regions continue.
+              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+  - name: regions that fall silent together are only reported after a day
+    interval: 1m
+    input_series:
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="eu"}', values: '86000+60x30'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="eu"}', values: '1x30'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="eu"}', values: '5000x30'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="us"}', values: '85500+60x30'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="us"}', values: '1x30'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_acceptedInLastActiveHour{logRegion="us"}', values: '5000x30'}
+    alert_rule_test:
+      - {eval_time: 25m, alertname: ForeshardLogStopped, exp_alerts: []}
+      - eval_time: 25m
+        alertname: ForeshardLogSilent
+        exp_alerts:
+          - exp_labels: {severity: info, logRegion: eu}
+            exp_annotations:
+              summary: No access has come from eu for more than a day.
+              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+  - name: a log that stays late is reported, and old logs that were added once are not
+    interval: 1m
+    input_series:
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="late"}', values: '5x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="late"}', values: '1200x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="punctual"}', values: '5x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="punctual"}', values: '10x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_silenceSeconds{logRegion="backfill"}', values: '0+60x40'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_delaySeconds{logRegion="backfill"}', values: '90000x40'}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: ForeshardLogDelayed
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: late}
+            exp_annotations:
+              summary: The accesses of late are 20m 0s old when the analyzer reads them.
+              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+  - name: a large share of rejected records is reported, and a small share or a small number is not
+    interval: 1m
+    input_series:
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_accepted{logRegion="eu"}', values: '0+80x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="eu", reason="TOO_LATE"}', values: '0+15x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="eu", reason="EMPTY"}', values: '0+5x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_accepted{logRegion="us"}', values: '0+790x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="us", reason="EMPTY"}', values: '0+9x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_accepted{logRegion="ap"}', values: '0x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="ap", reason="EMPTY"}', values: '0+1x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_accepted{logRegion="_unknown"}', values: '0x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="_unknown", reason="UNKNOWN_REGION"}', values: '0+100x90'}
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: ForeshardLogRejected
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: eu}
+            exp_annotations:
+              summary: 20% of the records of eu were rejected in the last hour.
+              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+      - eval_time: 80m
+        alertname: ForeshardLogWithoutRegion
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 10% of all records were rejected in the last hour before their region was known.
+              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+
+  - name: a few records without a region among many are not reported
+    interval: 1m
+    input_series:
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_accepted{logRegion="eu"}', values: '0+1000x90'}
+      - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="_unknown", reason="UNKNOWN_REGION"}', values: '0+10x90'}
+    alert_rule_test:
+      - {eval_time: 80m, alertname: ForeshardLogWithoutRegion, exp_alerts: []}

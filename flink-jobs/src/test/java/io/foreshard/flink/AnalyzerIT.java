@@ -114,6 +114,9 @@ class AnalyzerIT {
                     () -> "a score that rests on the late accesses: " + scores.read());
             for (DeadLetter letter : letters.read()) {
                 assertEquals("TOO_LATE", letter.getReason());
+                assertTrue(
+                        letter.getDetail().contains("analyzer.historyWindows limits to 1008 windows of 1h"),
+                        letter::toString);
                 assertTrue(UTF_8.decode(letter.getValue()).toString().contains("\"old\""), letter::toString);
             }
             flink.cancel(job);

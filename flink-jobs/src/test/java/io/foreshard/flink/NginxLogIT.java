@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
@@ -42,7 +45,8 @@ class NginxLogIT {
                 JobCluster flink = JobCluster.start(folder.resolve("checkpoints"));
                 TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "nginx.");
                 var runs = topics.tail(Topic.ACCESS_RUNS, AccessRun.class);
-                var letters = topics.tail(Topic.DEAD_LETTERS, DeadLetter.class)) {
+                var letters = topics.tail(Topic.DEAD_LETTERS, DeadLetter.class);
+                var reports = topics.tail(Topic.CUSTOMER_REPORTS, CustomerReport.class)) {
             String mumbai = topics.createFurther("mumbai");
             JobID job = flink.submit(AccessPatternAnalyzer.class, "--config", configuration(kafka, topics, mumbai));
 
@@ -77,6 +81,24 @@ class NginxLogIT {
                     letters.read().stream().map(DeadLetter::getOffset).collect(Collectors.toSet()));
             assertEquals(lines.get(2), UTF_8.decode(letter.getValue()).toString());
             assertTrue(letter.getDetail().contains("the fields are remote_addr, remote_user"), letter.getDetail());
+
+            topics.sendLine(mumbai, "no line of a log");
+            topics.sendLine(accessLogs, "no line of a log");
+            topics.sendLine(
+                    accessLogs,
+                    "{\"customerId\":\"bert\",\"itemId\":\"cart\",\"timestamp\":4102444800000,\"region\":\"us-east\"}");
+            List<String> counted = List.of(
+                    "eu-west 5 {MISSING_FIELD=1}",
+                    "us-east 3 {ABSURD_TIMESTAMP=1}",
+                    "ap-south 1 {UNKNOWN_ENCODING=1}",
+                    "null 0 {UNKNOWN_ENCODING=1}");
+            Eventually.holds(
+                    SOON,
+                    () -> {
+                        ask(topics);
+                        return counts(reports.read()).equals(counted);
+                    },
+                    () -> "counts by region: " + counts(reports.read()));
             flink.cancel(job);
         }
     }
@@ -84,6 +106,7 @@ class NginxLogIT {
     private String configuration(KafkaServer kafka, TestTopics topics, String mumbai) throws Exception {
         ConfigurationDocument document = TestConfiguration.document(folder, kafka.bootstrapServers())
                 .set("kafka.topicPrefix", topics.prefix())
+                .set("analyzer.parallelism", 2)
                 .set("accessLogs.customer", "path ~ ^/tenants/([^/]+)")
                 .set("accessLogs.region", "remote_addr")
                 .set("accessLogs.aliases.us-east", List.of("192.0.2.0/24"))
@@ -106,6 +129,21 @@ class NginxLogIT {
         topics.sendLine(
                 accessLogs,
                 "{\"customerId\":\"bert\",\"itemId\":\"cart\",\"timestamp\":" + now + ",\"region\":\"eu-west\"}");
+    }
+
+    private static void ask(TestTopics topics) {
+        CustomerQuery query = new CustomerQuery("q", QueryKind.EXPLAIN, "anyone", null, System.currentTimeMillis());
+        topics.send(
+                Topic.CUSTOMER_QUERIES, 0, RecordCodec.of(CustomerQuery.class).encode(query));
+    }
+
+    /** What the latest report has counted for each region. */
+    private static List<String> counts(List<CustomerReport> reports) {
+        return reports.stream()
+                .skip(Math.max(0, reports.size() - 1))
+                .flatMap(report -> report.getAccessLogs().getRegions().stream())
+                .map(log -> log.getRegion() + " " + log.getAccepted() + " " + log.getRejected())
+                .toList();
     }
 
     /** The length of each item's longest run from each region. */

@@ -2,10 +2,12 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.core.Region;
 import io.foreshard.flink.wire.RecordDecoding;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.AccessEventDecoder;
+import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.time.InstantSource;
@@ -27,6 +29,23 @@ record AccessDecoding(
                 schemas, registryOrNull == null ? null : new SchemaRegistry(registryOrNull.value()));
         AccessRecords records = new AccessRecords(mapping, settings.topology().regions(), own);
         AccessValidation validation = new AccessValidation(settings, InstantSource.system());
-        return (topic, value, out) -> records.read(topic, value, access -> out.accept(validation.check(access)));
+        return (topic, value, out) -> records.read(topic, value, new Validated(validation, out));
+    }
+
+    /** An access that fails the validation still counts for its region. */
+    private record Validated(AccessValidation validation, Output<AccessEvent> out) implements AccessRecords.Receiver {
+
+        @Override
+        public void accept(Decoded<AccessEvent> result) {
+            String region = result instanceof Decoded.Value<AccessEvent> access
+                    ? access.value().getRegion()
+                    : null;
+            out.accept(validation.check(result), region);
+        }
+
+        @Override
+        public void reject(Decoded<AccessEvent> rejection, Region region) {
+            out.accept(rejection, region.name());
+        }
     }
 }

@@ -1,10 +1,12 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.JobRefusedException;
 import io.foreshard.flink.wire.JobWiring;
+import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordSink;
 import io.foreshard.flink.wire.RecordSource;
@@ -15,6 +17,7 @@ import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
 import io.foreshard.schemas.CustomerQuery;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
@@ -73,16 +76,25 @@ public final class AnalyzerGraph {
                 .name("region watch")
                 .setParallelism(1)
                 .uid("region-watch");
+        DataStream<CustomerReport> reports = scores.getSideOutput(Queries.REPORTS)
+                .connect(received.getSideOutput(LogCounts.OUTPUT))
+                .transform(
+                        "log watch",
+                        RecordType.ofRecord(CustomerReport.class),
+                        new LogWatch(settings.topology().regions()))
+                .setParallelism(1)
+                .uid("log-watch");
         return new AnalyzerStreams(
                 scores,
                 scores.getSideOutput(ItemAnalysis.RUNS),
                 anomalies,
-                anomalies.getSideOutput(RegionWatch.ALARMS));
+                anomalies.getSideOutput(RegionWatch.ALARMS),
+                reports);
     }
 
     private static void write(AnalyzerStreams results, JobWiring wiring) {
         wiring.writeByCustomer(results.scores(), Topic.MOBILITY_SCORES, MobilityScore::getCustomerId);
-        Queries.writeReports(results.scores(), wiring);
+        Queries.writeReports(results.reports(), wiring);
         wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
         RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());
         wiring.write(results.alarms(), new RecordSink<>(RegionAlarm.class, Topic.REGION_ALARMS, byRegion));
@@ -101,7 +113,10 @@ public final class AnalyzerGraph {
                         AccessEvent::getTimestamp,
                         settings.analyzer().lateness(),
                         settings.analyzer().window(),
-                        settings.correctableFor());
+                        settings.correctableFor(),
+                        "the history, which analyzer.historyWindows limits to "
+                                + settings.options().historyWindows() + " windows of "
+                                + DurationText.format(settings.analyzer().window()));
     }
 
     private static AccessLogConfiguration mapping(ForeshardConfiguration configuration) {

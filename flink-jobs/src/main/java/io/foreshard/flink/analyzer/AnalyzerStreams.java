@@ -2,14 +2,15 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.RegionAlarm;
 import org.apache.flink.streaming.api.datastream.DataStream;
-import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 
 /** What the analysis publishes, before the sinks. Immutable. */
 record AnalyzerStreams(
-        SingleOutputStreamOperator<MobilityScore> scores,
+        DataStream<MobilityScore> scores,
         DataStream<AccessRun> runs,
         DataStream<AccessAnomaly> anomalies,
-        DataStream<RegionAlarm> alarms) {}
+        DataStream<RegionAlarm> alarms,
+        DataStream<CustomerReport> reports) {}

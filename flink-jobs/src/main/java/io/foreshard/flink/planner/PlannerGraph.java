@@ -53,7 +53,7 @@ public final class PlannerGraph {
         SingleOutputStreamOperator<MigrationRequest> candidates = placement(migrations, policies);
         wiring.writeByCustomer(candidates.getSideOutput(HINTS), Topic.PREFETCH_HINTS, PrefetchHint::getCustomerId);
         wiring.writeByCustomer(candidates.getSideOutput(ENTRIES), Topic.PLACEMENT_LEDGER, LedgerEntry::getCustomerId);
-        Queries.writeReports(candidates, wiring);
+        Queries.writeReports(candidates.getSideOutput(Queries.REPORTS), wiring);
         SingleOutputStreamOperator<MigrationRequest> admitted = admission(candidates, migrations);
         SingleOutputStreamOperator<MigrationRequest> requests = allowed(admitted, policies);
         wiring.writeByCustomer(

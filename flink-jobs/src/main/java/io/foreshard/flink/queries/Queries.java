@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.apache.flink.api.common.functions.FlatMapFunction;
 import org.apache.flink.streaming.api.TimerService;
+import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.util.OutputTag;
 
@@ -55,13 +56,11 @@ public final class Queries {
                 .uid("queries");
     }
 
-    /** Publishes the {@link #REPORTS} of an operator. Somebody is waiting for them, so they never wait for a checkpoint. */
-    public static void writeReports(SingleOutputStreamOperator<?> operator, JobWiring wiring) {
+    /** Publishes reports. Somebody is waiting for them, so they never wait for a checkpoint. */
+    public static void writeReports(DataStream<CustomerReport> reports, JobWiring wiring) {
         RecordSink.Keying<CustomerReport> byQuery =
                 report -> report.getQueryId().getBytes(StandardCharsets.UTF_8);
-        wiring.writeAtOnce(
-                operator.getSideOutput(REPORTS),
-                new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery));
+        wiring.writeAtOnce(reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery));
     }
 
     /** Returns whether the query asks for an explanation and is recent. A job that starts without a savepoint reads all old ones. */

@@ -1,5 +1,6 @@
 package io.foreshard.flink.wire;
 
+import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Instant;
@@ -14,7 +15,7 @@ import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 import org.jspecify.annotations.Nullable;
 
-/** Passes good records on; what is broken or too late goes to the dead letters, with its bytes, and is counted by reason. */
+/** Passes good records on; what is broken or too late goes to the dead letters, with its bytes, and is counted by reason. A source with event time is an access log, so its records are also counted by region. */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
 final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Incoming<T>, Received<T>> {
 
@@ -22,17 +23,21 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
             new OutputTag<>("dead-letters", RecordType.ofRecord(DeadLetter.class));
 
     private final String rejectedBy;
-    private final @Nullable RecordTime<T> closing;
+    private final RecordSource.@Nullable Timing<T> timing;
+    private final TimeScale timeScale;
     private transient Map<RejectionReason, Counter> rejected;
+    private transient LogTally tally;
 
-    AcceptRecords(String rejectedBy, @Nullable RecordTime<T> closing) {
+    AcceptRecords(String rejectedBy, RecordSource.@Nullable Timing<T> timing, TimeScale timeScale) {
         this.rejectedBy = rejectedBy;
-        this.closing = closing;
+        this.timing = timing;
+        this.timeScale = timeScale;
     }
 
     @Override
     public void open(OpenContext context) {
         rejected = new EnumMap<>(RejectionReason.class);
+        tally = new LogTally(timeScale);
     }
 
     @Override
@@ -40,6 +45,9 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
         Incoming.Rejection rejection = incoming.rejectionOrNull();
         if (rejection == null) {
             rejection = tooLate(incoming.received(), context.timerService().currentWatermark());
+        }
+        if (timing != null) {
+            tally(incoming, rejection, timing.time(), context);
         }
         if (rejection == null) {
             out.collect(incoming.received());
@@ -50,14 +58,30 @@ final class AcceptRecords<T extends SpecificRecord> extends ProcessFunction<Inco
                 DEAD_LETTERS, DeadLetters.of(incoming.received(), incoming.bytesOrNull(), rejection, rejectedBy));
     }
 
+    /** The counts leave at the end of each batch, and so before any checkpoint. */
+    private void tally(
+            Incoming<T> incoming, Incoming.@Nullable Rejection rejection, RecordTime<T> time, Context context) {
+        T value = incoming.received().valueOrNull();
+        if (rejection != null) {
+            tally.reject(incoming.regionOrNull(), rejection.reason());
+        } else if (value != null) {
+            tally.accept(incoming.regionOrNull(), time.of(value));
+        } else {
+            tally.take(context.timerService().currentProcessingTime())
+                    .forEach(counts -> context.output(LogCounts.OUTPUT, counts));
+        }
+    }
+
     private Incoming.@Nullable Rejection tooLate(Received<T> received, long watermark) {
         T value = received.valueOrNull();
-        if (closing == null || value == null || closing.of(value) - 1 > watermark) {
+        if (timing == null || value == null || timing.closing().of(value) - 1 > watermark) {
             return null;
         }
         return new Incoming.Rejection(
                 RejectionReason.TOO_LATE,
-                "could be taken until event time " + Instant.ofEpochMilli(closing.of(value)) + "; event time is "
+                "its time " + Instant.ofEpochMilli(timing.time().of(value)) + " is older than " + timing.limit()
+                        + "; it could be taken until event time "
+                        + Instant.ofEpochMilli(timing.closing().of(value)) + ", and event time is "
                         + Instant.ofEpochMilli(watermark) + " already");
     }
 

@@ -9,15 +9,17 @@ import org.jspecify.annotations.Nullable;
  * @param received its value is null for a tombstone and for what was rejected
  * @param bytesOrNull the original value
  * @param rejectionOrNull null if the record is good
+ * @param regionOrNull the region whose log it belongs to, if that is known
  */
 @SuppressWarnings("ArrayRecordComponent") // passed through, never compared
 record Incoming<T>(
         Received<T> received,
         byte @Nullable [] bytesOrNull,
-        @Nullable Rejection rejectionOrNull) {
+        @Nullable Rejection rejectionOrNull,
+        @Nullable String regionOrNull) {
 
     static <T> Incoming<T> endOfBatch() {
-        return new Incoming<>(Received.endOfBatch(), null, null);
+        return new Incoming<>(Received.endOfBatch(), null, null, null);
     }
 
     /** Why a record was rejected. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
+import org.apache.flink.types.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Incoming} records between operators, in case the chain behind a source is broken. */
@@ -20,13 +21,14 @@ record IncomingCodec<T extends SpecificRecord>(ReceivedCodec<T> received) implem
             out.writeUTF(rejection.reason().name());
             out.writeUTF(rejection.detail());
         }
+        StringValue.writeString(incoming.regionOrNull(), out);
     }
 
     @Override
     public Incoming<T> read(DataInputView in) throws IOException {
         Received<T> read = received.read(in);
         byte[] bytes = WireBytes.readNullable(in);
-        return new Incoming<>(read, bytes, in.readBoolean() ? readRejection(in) : null);
+        return new Incoming<>(read, bytes, in.readBoolean() ? readRejection(in) : null, StringValue.readString(in));
     }
 
     private static Incoming.@Nullable Rejection readRejection(DataInputView in) throws IOException {

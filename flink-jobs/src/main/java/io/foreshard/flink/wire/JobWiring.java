@@ -96,7 +96,7 @@ public final class JobWiring {
         DataStream<Incoming<T>> incoming =
                 stream(source, timing == null ? kafka : new BatchedSource<>(kafka), watermarks);
         SingleOutputStreamOperator<Received<T>> accepted = incoming.process(
-                        new AcceptRecords<>(job, timing == null ? null : timing.closing()))
+                        new AcceptRecords<>(job, timing, configuration.timeScale()))
                 .returns(ReceivedCodec.typeOf(source.type()))
                 .name(name + ": accept")
                 .setParallelism(incoming.getParallelism())

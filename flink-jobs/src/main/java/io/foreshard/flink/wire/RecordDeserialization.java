@@ -7,7 +7,6 @@ import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.TimeToLiveHeader;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
@@ -45,7 +44,7 @@ final class RecordDeserialization<T extends SpecificRecord> implements KafkaReco
         Origin origin = new Origin(kafka.topic(), kafka.partition(), kafka.offset(), kafka.timestamp());
         byte @Nullable [] bytes = kafka.value();
         if (bytes == null && tombstones) {
-            out.collect(new Incoming<>(new Received<>(origin, kafka.key(), null), null, null));
+            out.collect(new Incoming<>(new Received<>(origin, kafka.key(), null), null, null, null));
             return;
         }
         requireNonNull(decoder, "open was not called")
@@ -56,7 +55,7 @@ final class RecordDeserialization<T extends SpecificRecord> implements KafkaReco
      * Emits what one Kafka record holds. The original bytes are only needed for a dead letter, and a batch must not be copied there once for each
      * of its records: they go with its first good record, which may yet be too late, and with its first rejected one.
      */
-    private static final class Results<T> implements Consumer<Decoded<T>> {
+    private static final class Results<T> implements RecordDecoding.Output<T> {
 
         private final Origin origin;
         private final ConsumerRecord<byte[], byte[]> kafka;
@@ -71,19 +70,21 @@ final class RecordDeserialization<T extends SpecificRecord> implements KafkaReco
         }
 
         @Override
-        public void accept(Decoded<T> decoded) {
+        public void accept(Decoded<T> decoded, @Nullable String regionOrNull) {
             if (decoded instanceof Decoded.Rejected<T> bad) {
                 out.collect(new Incoming<>(
                         new Received<>(origin, kafka.key(), null),
                         rejected ? null : kafka.value(),
-                        new Incoming.Rejection(bad.reason(), bad.detail())));
+                        new Incoming.Rejection(bad.reason(), bad.detail()),
+                        regionOrNull));
                 rejected = true;
             } else {
                 out.collect(new Incoming<>(
                         new Received<>(
                                 origin, kafka.key(), decoded.orElseThrow(), TimeToLiveHeader.read(kafka.headers())),
                         accepted ? null : kafka.value(),
-                        null));
+                        null,
+                        regionOrNull));
                 accepted = true;
             }
         }

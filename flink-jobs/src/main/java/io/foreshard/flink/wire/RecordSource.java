@@ -29,14 +29,16 @@ public record RecordSource<T extends SpecificRecord>(
      * @param time of a record
      * @param disorder how far a record may come behind the latest of its Kafka partition
      * @param closing the event time from which a record is rejected as too late
+     * @param limit what such a record is older than, in words
      */
-    public record Timing<T>(RecordTime<T> time, Duration disorder, RecordTime<T> closing) implements Serializable {}
+    public record Timing<T>(RecordTime<T> time, Duration disorder, RecordTime<T> closing, String limit)
+            implements Serializable {}
 
     /** Records of this wire contract without event time: maps, policies, status. */
     public static <T extends SpecificRecord> RecordSource<T> of(Class<T> type, Topic topic) {
         RecordDecoding<T> avro = schemas -> {
             RecordCodec<T> codec = RecordCodec.of(type, schemas);
-            return (name, value, out) -> out.accept(codec.tryDecode(value));
+            return (name, value, out) -> out.accept(codec.tryDecode(value), null);
         };
         return new RecordSource<>(type, topic, List.of(), avro, null);
     }
@@ -55,20 +57,22 @@ public record RecordSource<T extends SpecificRecord>(
     public RecordSource<T> checkedBy(RecordCheck<T> check) {
         return decodedBy(schemas -> {
             RecordDecoding.Decoder<T> decoder = decoding.open(schemas);
-            return (name, value, out) -> decoder.decode(name, value, record -> out.accept(check.checked(record)));
+            return (name, value, out) ->
+                    decoder.decode(name, value, (record, region) -> out.accept(check.checked(record), region));
         });
     }
 
-    /** This source with event time in windows; a record is too late when event time has reached the end of its window. */
-    public RecordSource<T> timedBy(RecordTime<T> time, Duration disorder, Duration window) {
-        return timedBy(time, disorder, window, Duration.ZERO);
-    }
-
-    /** This source with event time in windows; a record is too late when event time is this {@code grace} beyond the end of its window. */
-    public RecordSource<T> timedBy(RecordTime<T> time, Duration disorder, Duration window, Duration grace) {
+    /**
+     * This source with event time in windows.
+     *
+     * @param grace a record is too late when event time is so far beyond the end of its window
+     * @param limit names what sets the grace, for the dead letters
+     */
+    public RecordSource<T> timedBy(
+            RecordTime<T> time, Duration disorder, Duration window, Duration grace, String limit) {
         long millis = window.toMillis();
         long graceMillis = grace.toMillis();
         RecordTime<T> closing = record -> (Math.floorDiv(time.of(record), millis) + 1) * millis + graceMillis;
-        return new RecordSource<>(type, topic, furtherTopics, decoding, new Timing<>(time, disorder, closing));
+        return new RecordSource<>(type, topic, furtherTopics, decoding, new Timing<>(time, disorder, closing, limit));
     }
 }

@@ -54,7 +54,7 @@ class PlannerSourcesTest {
         PlannerSources.scores()
                 .decoding()
                 .open(fingerprint -> Optional.empty())
-                .decode("mobility-scores", bytes, decoded::add);
+                .decode("mobility-scores", bytes, (result, region) -> decoded.add(result));
         return decoded.get(0);
     }
 }

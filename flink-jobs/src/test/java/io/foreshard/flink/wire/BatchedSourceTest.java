@@ -61,7 +61,7 @@ class BatchedSourceTest {
         public InputStatus pollNext(ReaderOutput<Incoming<AccessEvent>> to) {
             String next = fetched.poll();
             if (next != null) {
-                to.collect(new Incoming<>(new Received<>(new Origin(next, 0, 0, 0), null, null), null, null));
+                to.collect(new Incoming<>(new Received<>(new Origin(next, 0, 0, 0), null, null), null, null, null));
             }
             return fetched.isEmpty() ? InputStatus.NOTHING_AVAILABLE : InputStatus.MORE_AVAILABLE;
         }

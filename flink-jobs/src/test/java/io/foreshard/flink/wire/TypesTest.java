@@ -49,10 +49,12 @@ class TypesTest {
                 new Incoming<>(
                         new Received<>(ORIGIN, null, null),
                         "broken".getBytes(UTF_8),
-                        new Incoming.Rejection(RejectionReason.MALFORMED_AVRO, "why")));
+                        new Incoming.Rejection(RejectionReason.MALFORMED_AVRO, "why"),
+                        "eu-west"));
+        assertEquals("eu-west", rejected.regionOrNull());
         assertEquals("broken", new String(rejected.bytesOrNull(), UTF_8));
         assertEquals(new Incoming.Rejection(RejectionReason.MALFORMED_AVRO, "why"), rejected.rejectionOrNull());
-        assertNull(copy(incoming, new Incoming<>(new Received<>(ORIGIN, null, EVENT), null, null))
+        assertNull(copy(incoming, new Incoming<>(new Received<>(ORIGIN, null, EVENT), null, null, null))
                 .rejectionOrNull());
     }
 

@@ -289,7 +289,7 @@ class WatermarksTest {
     private static WatermarkStrategy<Incoming<AccessEvent>> hourly(Duration idleTimeout) {
         return Watermarks.following(
                 RecordSource.of(AccessEvent.class, Topic.ACCESS_LOGS)
-                        .timedBy(AccessEvent::getTimestamp, LATENESS, Duration.ofHours(1))
+                        .timedBy(AccessEvent::getTimestamp, LATENESS, Duration.ofHours(1), Duration.ZERO, "its window")
                         .timingOrNull(),
                 idleTimeout,
                 TimeScale.REAL,
@@ -327,6 +327,6 @@ class WatermarksTest {
                 .setRegion("eu-west")
                 .setTimestamp(timestamp)
                 .build();
-        return new Incoming<>(new Received<>(new Origin("t", 0, 0, 0), null, event), null, null);
+        return new Incoming<>(new Received<>(new Origin("t", 0, 0, 0), null, event), null, null, null);
     }
 }

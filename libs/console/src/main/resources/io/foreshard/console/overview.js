@@ -4,8 +4,8 @@ import {actionButton} from './actions.js';
 import {followHistory, get} from './api.js';
 import {h} from './dom.js';
 import {flowPicture} from './flows.js';
-import {bytes, capitalized, clock, count, duration, plural, prose, sentence, words} from './format.js';
-import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, sentences, tile, time} from './parts.js';
+import {bytes, capitalized, clock, count, duration, plural, prose, rounded, sentence, words} from './format.js';
+import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, sentences, table, tile, time} from './parts.js';
 
 const FEED_ROWS = 7;
 const ACTIVE_MILLIS = 20_000;
@@ -30,7 +30,8 @@ export function overviewPage() {
       h('div', {class: 'columns', 'data-key': 'results'},
         card('Benefit', 'waiting per access, lower is better', loaded(overview, value => benefit(value.benefit))),
         card('Regions', pauseAll(session, status.value), loaded(overview, value => regions(session, value.regions)))),
-      card('Health', null, loaded(status, value => health(value.parts))),
+      card('Access logs', 'records of the last hour', loaded(status, value => accessLogs(session, value))),
+      card('Health', null, loaded(status, value => health(value.parts.filter(part => part.kind !== 'ACCESS_LOG')))),
     ],
   };
 }
@@ -104,9 +105,32 @@ function regions(session, all) {
     region.paused ? badge('Paused', 'warning') : actionButton(session, 'pause', {region: region.name}))));
 }
 
+const healthBadge = part => badge(part.health === 'OK' ? 'OK' : words(part.health), part.health.toLowerCase());
+
+/** The table has the figures. Below it stand the findings of the logs that need attention, or about which nothing is known. */
+function accessLogs(session, status) {
+  const parts = status.parts.filter(part => part.kind === 'ACCESS_LOG');
+  const known = parts.filter(part => part.accessLog);
+  const age = instant => h('time', {datetime: instant, title: instant}, `${duration(Math.max(0, Date.parse(status.time) - Date.parse(instant)))} ago`);
+  const reasons = log => Object.entries(log.rejected).map(([reason, records]) => `${count(records)} ${reason}`).join(', ');
+  return [
+    known.length > 0 && table([
+      ['Region', ({accessLog: log}) => log.region ? place(session, log.region) : h('span', {class: 'soft'}, 'Without region'), 'name'],
+      ['Latest access', ({accessLog: log}) => log.region && (log.latestAccess ? age(log.latestAccess) : 'none yet'), 'number'],
+      ['Delay', ({accessLog: log}) => log.delayMillis === null ? null : duration(log.delayMillis), 'number'],
+      ['Accepted', ({accessLog: log}) => log.region && count(log.accepted), 'number'],
+      ['Rejected', ({accessLog: log}) => `${rounded(100 * log.rejectedShare)} %`, 'number'],
+      ['Reasons', part => reasons(part.accessLog) || null, 'text soft'],
+      ['Health', healthBadge, 'actions'],
+    ], known, part => part.name),
+    parts.filter(part => part.health !== 'OK').map(part =>
+      h('p', {class: 'callout warning note', 'data-key': part.name}, sentence(`${capitalized(part.name)}: ${part.text}`))),
+  ];
+}
+
 function health(parts) {
   const worstFirst = [...parts].sort((a, b) => SEVERITY[a.health] - SEVERITY[b.health]);
   return h('ul', {class: 'health'}, worstFirst.map(part => h('li', {'data-key': part.name},
     h('div', {class: 'grow'}, h('div', {}, part.name === 'etcd' ? part.name : capitalized(part.name)), h('div', {class: 'soft small'}, prose(part.text))),
-    badge(part.health === 'OK' ? 'OK' : words(part.health), part.health.toLowerCase()))));
+    healthBadge(part))));
 }

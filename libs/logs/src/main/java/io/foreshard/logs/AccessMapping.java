@@ -101,6 +101,16 @@ public final class AccessMapping {
         return Optional.of(own && isIncomplete(access) ? access(record, OWN, ownTimes, source) : access);
     }
 
+    /** Returns the region that a record names, even if something else is wrong with it. */
+    Optional<Region> regionOf(Map<String, String> record) {
+        Map<String, String> all =
+                unwrap(record, envelope, format).orElse(null) instanceof Decoded.Value<Map<String, String>> inner
+                        ? inner.value()
+                        : record;
+        Fields fields = isOwn(record) && value(all, mapped.region()) == null ? OWN : mapped;
+        return Optional.ofNullable(value(all, fields.region())).flatMap(place -> regions.find(place, fields.places()));
+    }
+
     /** Whether a record has all the fields that Foreshard's own JSON requires. */
     public static boolean isOwn(Map<String, String> record) {
         return record.containsKey("customerId")

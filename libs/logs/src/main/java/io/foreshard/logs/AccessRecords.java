@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,17 @@ public final class AccessRecords {
             AccessEvent.getClassSchema().getField("region").pos();
 
     private static final String HINT = "; accessLogs in foreshard.yaml can map a log of your own";
+
+    /** Takes the results of reading. */
+    @FunctionalInterface
+    public interface Receiver {
+        void accept(Decoded<AccessEvent> result);
+
+        /** Takes a rejected record whose region is known, by its topic or by one of its fields. */
+        default void reject(Decoded<AccessEvent> rejection, Region region) {
+            accept(rejection);
+        }
+    }
 
     private final AccessEventDecoder own;
     private final RegionNames regions;
@@ -63,7 +74,7 @@ public final class AccessRecords {
     }
 
     /** Passes on each access of a record, or the reason why it is none. A record usually holds one; a header holds none, and a batch many. */
-    public void read(String topic, byte[] value, Consumer<Decoded<AccessEvent>> out) {
+    public void read(String topic, byte[] value, Receiver out) {
         if (mapping != null && isText(value)) {
             readText(mapping, value, topics.get(topic), out);
             return;
@@ -72,7 +83,17 @@ public final class AccessRecords {
         if (mapping != null && ownRecord instanceof Decoded.Rejected && isFramedJson(value)) {
             readText(mapping, Arrays.copyOfRange(value, FRAME_BYTES, value.length), topics.get(topic), out);
         } else {
-            out.accept(ownRecord);
+            pass(ownRecord, () -> topics.get(topic), out);
+        }
+    }
+
+    /** The region is only looked up for a rejection, since an access has its own. */
+    private static void pass(Decoded<AccessEvent> result, Supplier<@Nullable Region> source, Receiver out) {
+        Region region = result instanceof Decoded.Rejected ? source.get() : null;
+        if (region == null) {
+            out.accept(result);
+        } else {
+            out.reject(result, region);
         }
     }
 
@@ -82,11 +103,10 @@ public final class AccessRecords {
                 && (value[FRAME_BYTES] == '{' || (value[FRAME_BYTES] == '[' && value[FRAME_BYTES + 1] == '{'));
     }
 
-    private void readText(
-            AccessMapping mapping, byte[] value, @Nullable Region source, Consumer<Decoded<AccessEvent>> out) {
+    private void readText(AccessMapping mapping, byte[] value, @Nullable Region source, Receiver out) {
         if (value.length > MAX_BYTES) {
-            out.accept(Decoded.rejected(
-                    RejectionReason.OVERSIZE, value.length + " bytes; a record of a log has at most " + MAX_BYTES));
+            String detail = value.length + " bytes; a record of a log has at most " + MAX_BYTES;
+            pass(Decoded.rejected(RejectionReason.OVERSIZE, detail), () -> source, out);
         } else {
             readLines(mapping, LogText.decode(value).stripTrailing(), source, out);
         }
@@ -97,12 +117,17 @@ public final class AccessRecords {
         return value.length > 1 && value[0] != 0 && !(value[0] == (byte) 0xC3 && value[1] == 1);
     }
 
-    private void readLines(
-            AccessMapping mapping, String text, @Nullable Region source, Consumer<Decoded<AccessEvent>> out) {
+    private void readLines(AccessMapping mapping, String text, @Nullable Region source, Receiver out) {
         for (Decoded<Map<String, String>> record : format.recordsOfLines(text)) {
             record.ifDecodedOrElse(
-                    fields -> mapping.map(fields, source).ifPresent(out),
-                    rejected -> out.accept(Decoded.rejected(rejected.reason(), rejected.detail())));
+                    fields -> mapping.map(fields, source)
+                            .ifPresent(result -> pass(
+                                    result,
+                                    () -> source != null
+                                            ? source
+                                            : mapping.regionOf(fields).orElse(null),
+                                    out)),
+                    rejected -> pass(Decoded.rejected(rejected.reason(), rejected.detail()), () -> source, out));
         }
     }
 

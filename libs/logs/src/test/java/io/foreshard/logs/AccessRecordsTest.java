@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.Region;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.AccessEventDecoder;
+import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.io.IOException;
@@ -80,6 +82,36 @@ class AccessRecordsTest {
 
     private String read(String yaml, String line) throws IOException {
         return read(records(yaml), "access-logs", line.getBytes(UTF_8));
+    }
+
+    @Test
+    void aRejectedRecordKeepsTheRegionThatItsTopicOrItsFieldNames() throws IOException {
+        AccessRecords records = records(NGINX + "  envelope: log\n  topics: {us-east: [web-virginia]}");
+        List<String> regions = new ArrayList<>();
+        AccessRecords.Receiver receiver = new AccessRecords.Receiver() {
+            @Override
+            public void accept(Decoded<AccessEvent> result) {
+                regions.add("none");
+            }
+
+            @Override
+            public void reject(Decoded<AccessEvent> rejection, Region region) {
+                regions.add(region.name());
+            }
+        };
+        String noCustomer = LINE.replace("/tenants", "");
+        for (String record : List.of(
+                noCustomer,
+                "{\"log\":\"" + noCustomer.replace("\"", "\\\"") + "\"}",
+                "{\"customerId\":\"a\",\"itemId\":\"b\",\"timestamp\":\"soon\",\"region\":\"us-east\"}",
+                LINE.replace("198.51.100.8", "203.0.113.9"),
+                "no line of a log")) {
+            records.read("access-logs", record.getBytes(UTF_8), receiver);
+        }
+        records.read("web-virginia", noCustomer.getBytes(UTF_8), receiver);
+        records.read("web-virginia", new byte[0], receiver);
+
+        assertEquals(List.of("eu-west", "eu-west", "us-east", "none", "none", "us-east", "us-east"), regions);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.foreshard.operations;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -50,11 +51,13 @@ final class JobHealth {
         this.checks = new ServerChecks(servers);
     }
 
+    /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
     synchronized List<Status.Part> check() {
-        Set<ReportingJob> answering = queries.ask(PROBE, null).keySet();
-        return JobQueries.JOBS.stream()
-                .map(job -> judge(job, answering.contains(job), lagOf(job)))
-                .toList();
+        Map<ReportingJob, CustomerReport> answers = queries.ask(PROBE, null);
+        List<Status.Part> parts = new ArrayList<>();
+        JobQueries.JOBS.forEach(job -> parts.add(judge(job, answers.containsKey(job), lagOf(job))));
+        parts.addAll(LogHealth.judge(servers.configuration(), answers.get(ReportingJob.ANALYZER)));
+        return parts;
     }
 
     Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {
@@ -75,7 +78,8 @@ final class JobHealth {
                 JobQueries.nameOf(job),
                 health,
                 (answers ? "answers" : queries.silence()) + "; " + progress,
-                lag.map(known -> known.age().toSeconds()).orElse(null));
+                lag.map(known -> known.age().toSeconds()).orElse(null),
+                null);
     }
 
     private Optional<Lag> lagOf(ReportingJob job) {

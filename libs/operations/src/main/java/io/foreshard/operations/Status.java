@@ -1,7 +1,10 @@
 package io.foreshard.operations;
 
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,16 +37,43 @@ public record Status(
      * @param name for example {@code partition us-east-1}
      * @param text what was found, and what to do if it is not well
      * @param lagSeconds how far a job is behind the clock; absent for other parts, and if it is not known
+     * @param accessLog the figures of an access log; absent for other parts, and if they are not known
      */
     public record Part(
             Kind kind,
             String name,
             Health health,
             String text,
-            @Nullable Long lagSeconds) {
+            @Nullable Long lagSeconds,
+            @Nullable AccessLog accessLog) {
 
         public Part(Kind kind, String name, Health health, String text) {
-            this(kind, name, health, text, null);
+            this(kind, name, health, text, null, null);
+        }
+    }
+
+    /**
+     * What the analyzer has read from one region.
+     *
+     * @param region absent for the records that were rejected before their region was known
+     * @param latestAccess absent if the region has had none, as are the next two
+     * @param latestArrival when the analyzer last accepted an access
+     * @param delayMillis the mean age of the accesses when the analyzer read them, in the minute of the latest arrival
+     * @param accepted accesses in the last hour
+     * @param rejected records in the last hour, by reason, the most frequent first
+     * @param rejectedShare from 0 to 1, of the region's records in the last hour; without a region, of all records
+     */
+    public record AccessLog(
+            @Nullable String region,
+            @Nullable Instant latestAccess,
+            @Nullable Instant latestArrival,
+            @Nullable Long delayMillis,
+            long accepted,
+            Map<String, Long> rejected,
+            double rejectedShare) {
+
+        public AccessLog {
+            rejected = Collections.unmodifiableMap(new LinkedHashMap<>(rejected));
         }
     }
 
@@ -56,6 +86,7 @@ public record Status(
         EXECUTORS,
         SIDECARS,
         JOB,
+        ACCESS_LOG,
         DEAD_LETTERS,
         MOVES
     }

@@ -51,7 +51,10 @@ record StatusSurvey(
 
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
-        ofJobs.await(why -> JobQueries.JOBS.forEach(job -> parts.add(unknown(Kind.JOB, JobQueries.nameOf(job), why))))
+        ofJobs.await(why -> {
+                    JobQueries.JOBS.forEach(job -> parts.add(unknown(Kind.JOB, JobQueries.nameOf(job), why)));
+                    parts.add(unknown(Kind.ACCESS_LOG, LogHealth.ALL, why));
+                })
                 .ifPresent(parts::addAll);
         parts.add(deadLetters.get());
         Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
@@ -113,7 +116,7 @@ record StatusSurvey(
     }
 
     /** A part that cannot be asked may well be working. The server that is in the way has a row of its own. */
-    private static Part unknown(Kind kind, String name, String why) {
+    static Part unknown(Kind kind, String name, String why) {
         return new Part(kind, name, Health.WARNING, "not known: " + why);
     }
 

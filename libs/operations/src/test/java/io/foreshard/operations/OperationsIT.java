@@ -209,6 +209,15 @@ class OperationsIT {
                 analyzer.text().matches("did not answer .* is 2\\d min and 2 records behind its input"),
                 analyzer.text());
 
+        assertTrue(
+                status.parts()
+                        .contains(new Status.Part(
+                                Status.Kind.ACCESS_LOG,
+                                "access logs",
+                                Health.WARNING,
+                                "not known: the analyzer did not answer")),
+                status::toString);
+
         JobHealth health = new JobHealth(servers, new JobQueries(servers, SOON));
         Function<Integer, Health> behindBy = minutes -> health.judge(
                         ReportingJob.ANALYZER, true, Optional.of(new JobHealth.Lag(2, Duration.ofMinutes(minutes))))

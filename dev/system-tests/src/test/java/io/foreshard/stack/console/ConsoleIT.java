@@ -112,6 +112,9 @@ class ConsoleIT {
         assertThat(page.locator(".summary")).hasText("All parts work.");
         assertThat(page.locator(".node .name")).hasText(new String[] {"us-east", "eu-west"});
         assertThat(card(page, "Latest moves")).containsText("Nothing has moved");
+        assertThat(card(page, "Access logs").locator("tbody tr"))
+                .containsText(new String[] {"us-east", "eu-west", "Without region"});
+        assertThat(card(page, "Access logs")).containsText("none yet");
         follow(page, "Moves");
         assertThat(card(page, "Open moves")).containsText("No move is under way");
         follow(page, "Policies");

@@ -20,6 +20,7 @@ final class Metrics {
 
     private static final Path MONITORING = Path.of("../../distribution/src/main/monitoring");
     private static final Pattern NAME = Pattern.compile("\\b(foreshard|flink)_\\w+");
+    private static final Pattern LABEL = Pattern.compile("\\b(logRegion|reason)\\.[^.]+");
 
     private Metrics() {}
 
@@ -50,12 +51,13 @@ final class Metrics {
             get(port, path + "/metrics").findValuesAsText("id").forEach(id -> names.add("flink_jobmanager_job_" + id));
             for (JsonNode vertex : get(port, path).path("vertices")) {
                 String metrics = path + "/vertices/" + vertex.path("id").asText() + "/metrics";
-                // The id of an operator's metric is SUBTASK.OPERATOR.NAME.
+                // The id of an operator's metric is SUBTASK.OPERATOR.NAME. The reporter takes the values of labels out
+                // of the name.
                 get(port, metrics).findValuesAsText("id").stream()
                         .map(id -> id.split("\\.", 3))
                         .filter(parts -> parts.length == 3)
-                        .forEach(parts ->
-                                names.add("flink_taskmanager_job_task_operator_" + parts[2].replace('.', '_')));
+                        .forEach(parts -> names.add("flink_taskmanager_job_task_operator_"
+                                + LABEL.matcher(parts[2]).replaceAll("$1").replace('.', '_')));
             }
         }
         return names;

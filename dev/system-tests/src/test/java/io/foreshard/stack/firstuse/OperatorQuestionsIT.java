@@ -310,8 +310,14 @@ class OperatorQuestionsIT {
     @Order(10)
     void aDeadLetterIsAWarning() throws Exception {
         send("no access at all");
-        operator.status(answer -> answer.path("summary").asText().equals("Something needs attention: dead letters."));
-        assertContains(operator.run(3, "status"), "1 in the last hour");
+        operator.status(answer -> answer.path("summary").asText().equals("Something needs attention: dead letters.")
+                && answer.findValues("rejected").toString().equals("[{}, {}, {\"UNKNOWN_ENCODING\":1}]"));
+        assertContains(
+                operator.run(3, "status"),
+                "1 in the last hour",
+                "log of eu-west",
+                "latest access ",
+                "rejected: 1 UNKNOWN_ENCODING");
     }
 
     @Test
