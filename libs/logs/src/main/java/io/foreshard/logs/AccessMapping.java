@@ -146,7 +146,7 @@ public final class AccessMapping {
 
     /** Further lines that are no records, such as a stack trace, belong to the first. */
     private static boolean hasSeveralRecords(String text, LineFormat format) {
-        return text.indexOf('\n') >= 0
+        return !LogText.isOneLine(text)
                 && format.recordsOfLines(text).stream()
                                 .filter(Decoded.Value.class::isInstance)
                                 .count()

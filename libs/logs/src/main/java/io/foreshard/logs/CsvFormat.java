@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Rows of a table, with or without quotes. A column that has no name is called by its number, from 1. Immutable. */
 public final class CsvFormat implements LineFormat {
@@ -36,6 +37,9 @@ public final class CsvFormat implements LineFormat {
             "cs-protocol",
             "cs-bytes",
             "time-taken");
+
+    /** A quoted cell that does not end within so many lines is taken as it is. */
+    public static final int MAX_LINES_PER_ROW = 200;
 
     /** IIS writes these lines of the W3C's extended log format again whenever it restarts. */
     private static final List<String> W3C_DIRECTIVES =
@@ -101,22 +105,35 @@ public final class CsvFormat implements LineFormat {
         return Optional.of(fields);
     }
 
-    /** A line break inside quotes ends no row. If the quotes never close, they mean nothing, and each line is a row. */
+    /** A line break inside quotes ends no row. */
     @Override
     public List<String> rows(String text) {
+        List<String> lines = text.lines().toList();
         List<String> rows = new ArrayList<>();
-        List<String> open = new ArrayList<>();
-        for (String line : text.lines().toList()) {
-            boolean ends = open.isEmpty() != endsInQuotes(line);
-            open.add(line);
-            if (ends) {
-                String whole = String.join("\n", open);
-                rows.addAll(open.size() == 1 || unquoted(whole).isPresent() ? List.of(whole) : open);
-                open.clear();
+        int next = 0;
+        while (next < lines.size()) {
+            String first = lines.get(next++);
+            List<String> rest = endsInQuotes(first) ? restOfRow(first, lines.subList(next, lines.size())) : List.of();
+            rows.add(joined(first, rest));
+            next += rest.size();
+        }
+        return rows;
+    }
+
+    /** Returns the lines that complete a row whose first line {@link #endsInQuotes}. If the quotes make no sense there are none, and each line is a row. */
+    public List<String> restOfRow(String first, List<String> following) {
+        for (int count = 1; count <= Math.min(following.size(), MAX_LINES_PER_ROW); count++) {
+            if (endsInQuotes(following.get(count - 1))) {
+                List<String> rest = following.subList(0, count);
+                return unquoted(joined(first, rest)).isPresent() ? rest : List.of();
             }
         }
-        rows.addAll(open);
-        return rows;
+        return List.of();
+    }
+
+    /** Returns the text of a row. */
+    public static String joined(String first, List<String> rest) {
+        return rest.isEmpty() ? first : first + '\n' + String.join("\n", rest);
     }
 
     /** Whether a line has an odd number of quotes, so that it opens or closes a cell that has a line break. */
@@ -124,13 +141,29 @@ public final class CsvFormat implements LineFormat {
         return line.indexOf('"') >= 0 && line.chars().filter(one -> one == '"').count() % 2 == 1;
     }
 
-    /** A shipper sends the header of each new file along, and files that were joined repeat it. */
+    /** A shipper sends the header of each new file along, and files that were joined repeat it. A row without any text is no access either. */
     @Override
     public boolean isHeader(String line) {
         return (line.startsWith("#") && W3C_DIRECTIVES.stream().anyMatch(line::startsWith))
                 || line.startsWith("sep=")
-                || (!columns.isEmpty()
-                        && line.contains(columns.get(columns.size() - 1))
-                        && cells(line).equals(columns));
+                || line.chars().allMatch(one -> one == separator || one == '"' || Character.isWhitespace(one))
+                || namesColumns(line);
+    }
+
+    /** The mapping may spell the columns with other capitals, and leave out the last ones. Most rows are ruled out without being split. */
+    private boolean namesColumns(String line) {
+        if (columns.isEmpty()) {
+            return false;
+        }
+        int start = 0;
+        while (start < line.length() && (line.charAt(start) == '"' || line.charAt(start) == ' ')) {
+            start++;
+        }
+        if (!line.regionMatches(true, start, columns.get(0), 0, columns.get(0).length())) {
+            return false;
+        }
+        List<String> cells = cells(line);
+        return cells.size() >= columns.size()
+                && IntStream.range(0, columns.size()).allMatch(i -> cells.get(i).equalsIgnoreCase(columns.get(i)));
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.logs;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,21 +39,29 @@ public interface LineFormat {
         return text.lines().toList();
     }
 
-    /** Returns the records in a text that may have several lines, as the batch of a shipper has. JSON that is spread over lines stays in one piece. */
+    /** Returns the records in a text that may have several lines or objects, as the batch of a shipper has. */
     default List<Decoded<Map<String, String>>> recordsOfLines(String text) {
-        if (text.indexOf('\n') < 0) {
-            return records(text);
+        if (!JsonFields.isJson(text)) {
+            return LogText.isOneLine(text) ? records(text) : recordsOfParts(rows(text));
         }
-        if (JsonFields.isJson(text)) {
-            List<Decoded<Map<String, String>>> whole = records(text);
-            boolean isRefused = whole.size() == 1 && whole.get(0) instanceof Decoded.Rejected;
-            if (!isRefused || !(text.contains("\n{") || text.contains("\n["))) {
-                return whole;
-            }
+        List<Decoded<Map<String, String>>> whole = JsonFields.records(text);
+        if (whole.size() != 1
+                || !(whole.get(0) instanceof Decoded.Rejected<?> rejected)
+                || rejected.reason() != RejectionReason.MALFORMED_JSON) {
+            return whole;
         }
-        return (JsonFields.isJson(text) ? text.lines() : rows(text).stream())
-                .filter(row -> !row.isBlank())
-                .flatMap(row -> records(row.stripTrailing()).stream())
+        List<String> parts = new ArrayList<>();
+        JsonSplitter splitter = new JsonSplitter();
+        JsonSplitter.Output out = (line, part) -> parts.add(part);
+        text.lines().forEach(line -> splitter.accept(0, line, out));
+        splitter.endObject(out);
+        return recordsOfParts(parts);
+    }
+
+    private List<Decoded<Map<String, String>>> recordsOfParts(List<String> parts) {
+        return parts.stream()
+                .filter(part -> !part.isBlank())
+                .flatMap(part -> records(part.stripTrailing()).stream())
                 .toList();
     }
 

@@ -41,6 +41,10 @@ public final class LogText {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
+    static boolean isOneLine(String text) {
+        return text.indexOf('\n') < 0 && text.indexOf('\r') < 0;
+    }
+
     /** Decodes the percent signs in a part of a URL. Text in which they are not escapes stays as it is. */
     static String percentDecoded(String part) {
         if (part.indexOf('%') < 0) {

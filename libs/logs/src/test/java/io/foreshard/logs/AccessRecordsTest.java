@@ -177,6 +177,7 @@ class AccessRecordsTest {
         String other = LINE.replace("acme", "bolt");
         String both = ACCESS + "\n" + ACCESS.replace("acme", "bolt");
         assertEquals(both, read(NGINX, LINE + "\r\n\r\n" + other + "\n"));
+        assertEquals(both, read(NGINX, LINE + "\r" + other));
         assertEquals(
                 both + "\nUNKNOWN_ENCODING the line 'cut' is not JSON, nor does it match accessLogs.format",
                 read(NGINX, LINE + "\n" + other + "\ncut"));
@@ -194,11 +195,20 @@ class AccessRecordsTest {
     }
 
     @Test
+    void aHeaderInOtherCapitalsOrWithMoreColumnsAndAnEmptyRowAreNoErrors() throws IOException {
+        String csv = "accessLogs: {format: csv, columns: [time, who, region], customer: who}";
+        assertEquals(TWO, read(csv, "\"Time\",WHO,Region,Bytes\n1767225600,a,eu-west,1\n,,,\n1767225600,b,eu-west,2"));
+    }
+
+    @Test
     void jsonHoldsItsRecordsInLinesArraysOrBatches() throws IOException {
         String yaml = "accessLogs: {customer: tenant}";
         String a = "{\"time\":1767225600,\"tenant\":\"a\",\"region\":\"eu-west\"}";
         String b = a.replace("\"a\"", "\"b\"");
         assertEquals(TWO, read(yaml, a + "\n" + b));
+        assertEquals(TWO, read(yaml, a + "\r" + b));
+        assertEquals(TWO, read(yaml, a + b));
+        assertEquals(TWO, read(yaml, (a + "\n" + b).replace(",", ",\n  ")));
         assertEquals(TWO, read(yaml, "[" + a + "," + b + "]"));
         assertEquals(TWO, read(yaml, "[\n" + a + ",\n" + b.replace(",", ",\n  ") + "\n]"));
         assertEquals("", read(yaml, "[ ]"));
