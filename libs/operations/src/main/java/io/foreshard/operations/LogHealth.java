@@ -157,7 +157,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         String records = Words.count(records(log), "record") + " in the last hour";
         if (figures.rejected().isEmpty()) {
             return log.getRegion() == null
-                    ? "none of " + records
+                    ? "none in the last hour"
                     : records + (log.getAccepted() > 0 ? ", none rejected" : "");
         }
         return Words.decimal(PERCENT * figures.rejectedShare()) + " % of " + records + " rejected: "

@@ -59,7 +59,7 @@ class LogHealthTest {
                 List.of(
                         "OK log of eu: latest access 5 min ago, delay 2 min; 1,200 records in the last hour, none rejected",
                         "OK log of us: no access since the analyzer began to count, 5 h ago; 0 records in the last hour",
-                        "OK log without region: none of 1,200 records in the last hour"),
+                        "OK log without region: none in the last hour"),
                 rows(judge(log("eu", 3, 2, 1_200), without("us", Map.of()), without(null, Map.of()))));
     }
 
