@@ -208,7 +208,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The busy log of {{ $labels.logRegion }} has stopped, while other regions continue.'
-          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+          runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
       # This also covers a region that never had an access, and a shipper that all regions share.
       - alert: ForeshardLogSilent
@@ -217,7 +217,7 @@ groups:
         labels: {severity: info}
         annotations:
           summary: 'No access has come from {{ $labels.logRegion }} for more than a day.'
-          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+          runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
       # Raise the threshold if a log is late by design, as a CDN's is.
       - alert: ForeshardLogDelayed
@@ -228,7 +228,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The accesses of {{ $labels.logRegion }} are {{ $value | humanizeDuration }} old when the analyzer reads them.'
-          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+          runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
       - alert: ForeshardLogRejected
         expr: |
@@ -240,7 +240,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value | humanizePercentage }} of the records of {{ $labels.logRegion }} were rejected in the last hour.'
-          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+          runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
       - alert: ForeshardLogWithoutRegion
         expr: |
@@ -252,4 +252,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value | humanizePercentage }} of all records were rejected in the last hour before their region was known.'
-          runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+          runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should

@@ -156,7 +156,7 @@ tests:
           - exp_labels: {severity: warning, logRegion: stopped}
             exp_annotations:
               summary: The busy log of stopped has stopped, while other regions continue.
-              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+              runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
   - name: regions that fall silent together are only reported after a day
     interval: 1m
@@ -175,7 +175,7 @@ tests:
           - exp_labels: {severity: info, logRegion: eu}
             exp_annotations:
               summary: No access has come from eu for more than a day.
-              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+              runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
   - name: a log that stays late is reported, and old logs that were added once are not
     interval: 1m
@@ -193,7 +193,7 @@ tests:
           - exp_labels: {severity: warning, logRegion: late}
             exp_annotations:
               summary: The accesses of late are 20m 0s old when the analyzer reads them.
-              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+              runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
   - name: a large share of rejected records is reported, and a small share or a small number is not
     interval: 1m
@@ -214,14 +214,14 @@ tests:
           - exp_labels: {severity: warning, logRegion: eu}
             exp_annotations:
               summary: 20% of the records of eu were rejected in the last hour.
-              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+              runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
       - eval_time: 80m
         alertname: ForeshardLogWithoutRegion
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 10% of all records were rejected in the last hour before their region was known.
-              runbook_url: docs/runbook.md#a-log-is-silent-late-or-rejected
+              runbook_url: docs/runbook.md#a-log-does-not-arrive-as-it-should
 
   - name: a few records without a region among many are not reported
     interval: 1m

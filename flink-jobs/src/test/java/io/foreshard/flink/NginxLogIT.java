@@ -141,7 +141,7 @@ class NginxLogIT {
     private static List<String> counts(List<CustomerReport> reports) {
         return reports.stream()
                 .skip(Math.max(0, reports.size() - 1))
-                .flatMap(report -> report.getAccessLogs().getRegions().stream())
+                .flatMap(report -> report.getLogs().getRegions().stream())
                 .map(log -> log.getRegion() + " " + log.getAccepted() + " " + log.getRejected())
                 .toList();
     }

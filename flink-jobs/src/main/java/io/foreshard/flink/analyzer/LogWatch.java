@@ -106,7 +106,7 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
         List<RegionLog> all =
                 logs.values().stream().map(log -> log.arrivals().report(now)).toList();
         output.collect(report.copy(CustomerReport.newBuilder(report.getValue())
-                .setAccessLogs(new AccessLogReport(since, all))
+                .setLogs(new AccessLogReport(since, all))
                 .build()));
     }
 

@@ -54,7 +54,7 @@ class LogWatchHarnessTest {
                 .setTimestamp(now)
                 .setEventTimeNow(now)
                 .build()));
-        return harness.extractOutputValues().get(0).getAccessLogs();
+        return harness.extractOutputValues().get(0).getLogs();
     }
 
     @Test

@@ -51,7 +51,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         if (answer == null) {
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer did not answer"));
         }
-        if (answer.getAccessLogs() == null) {
+        if (answer.getLogs() == null) {
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer is of an earlier release"));
         }
         // In a compressed replay, the bound passes in seconds of the clock.
@@ -59,7 +59,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
                 .timeScale()
                 .toClockDuration(configuration.analyzer().catchUpBound());
         LogHealth health = new LogHealth(
-                answer.getAccessLogs(),
+                answer.getLogs(),
                 Instant.ofEpochMilli(answer.getTimestamp()),
                 Collections.max(List.of(bound, TOLERATED_SILENCE)));
         return Stream.concat(

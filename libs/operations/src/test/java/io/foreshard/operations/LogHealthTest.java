@@ -43,7 +43,7 @@ class LogHealthTest {
     private static List<Status.Part> judge(RegionLog... logs) {
         return LogHealth.judge(
                 CONFIGURATION,
-                answer().setAccessLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs)))
+                answer().setLogs(new AccessLogReport(NOW - 300 * MINUTE, List.of(logs)))
                         .build());
     }
 

@@ -123,6 +123,9 @@ class OperatorQuestionsIT {
                         "sidecars",
                         "analyzer",
                         "planner",
+                        "log of us-east",
+                        "log of eu-west",
+                        "log without region",
                         "dead letters",
                         "moves"),
                 status.path("parts").findValuesAsText("name"));
