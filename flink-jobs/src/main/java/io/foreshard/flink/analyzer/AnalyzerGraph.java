@@ -24,6 +24,7 @@ import io.foreshard.schemas.RegionAlarm;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import java.time.Clock;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -78,10 +79,8 @@ public final class AnalyzerGraph {
                 .uid("region-watch");
         DataStream<CustomerReport> reports = scores.getSideOutput(Queries.REPORTS)
                 .connect(received.getSideOutput(LogCounts.OUTPUT))
-                .transform(
-                        "log watch",
-                        RecordType.ofRecord(CustomerReport.class),
-                        new LogWatch(settings.topology().regions()))
+                .process(new LogWatch(settings.topology().regions(), Clock.systemUTC()))
+                .name("log watch")
                 .setParallelism(1)
                 .uid("log-watch");
         return new AnalyzerStreams(

@@ -2,10 +2,12 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.Region;
 import io.foreshard.flink.wire.LogCounts;
+import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.codec.RejectionReason;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,25 +16,25 @@ import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.java.typeutils.ResultTypeQueryable;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
-import org.apache.flink.runtime.state.StateInitializationContext;
-import org.apache.flink.runtime.state.StateSnapshotContext;
-import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
-import org.apache.flink.streaming.api.operators.TwoInputStreamOperator;
-import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.apache.flink.runtime.state.FunctionInitializationContext;
+import org.apache.flink.runtime.state.FunctionSnapshotContext;
+import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
+import org.apache.flink.streaming.api.functions.co.CoProcessFunction;
+import org.apache.flink.util.Collector;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adds up what all instances of the source have read from each region. It exports the figures as metrics, and adds them to the analyzer's reports on their way
  * out, so {@code status} needs no query of its own. It runs once, and gets one record per batch and region. Only configured regions have state and labels.
- *
- * <p>It is an operator instead of a function because its gauges need the clock while no record comes.
  */
-@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the operator
-final class LogWatch extends AbstractStreamOperator<CustomerReport>
-        implements TwoInputStreamOperator<CustomerReport, LogCounts, CustomerReport> {
+@SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
+final class LogWatch extends CoProcessFunction<CustomerReport, LogCounts, CustomerReport>
+        implements CheckpointedFunction, ResultTypeQueryable<CustomerReport> {
 
     /** The label of records without a region. No region can have this name. */
     private static final String UNKNOWN = "_unknown";
@@ -40,6 +42,7 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
     private static final double MILLIS_PER_SECOND = 1000;
 
     private final List<String> regions;
+    private final Clock clock;
     private transient Map<@Nullable String, Watched> logs;
     private transient ListState<LogCounts> storedCounts;
     private transient ListState<Long> storedSince;
@@ -48,17 +51,24 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
     /** @param rejected by the name of the reason */
     private record Watched(RegionArrivals arrivals, Counter accepted, Map<String, Counter> rejected) {}
 
-    LogWatch(List<Region> regions) {
+    /** @param clock for the gauges, which are also read while no record comes */
+    LogWatch(List<Region> regions, Clock clock) {
+        this.clock = clock;
         this.regions = regions.stream().map(Region::name).toList();
     }
 
     @Override
-    public void initializeState(StateInitializationContext context) throws Exception {
+    public TypeInformation<CustomerReport> getProducedType() {
+        return RecordType.ofRecord(CustomerReport.class);
+    }
+
+    @Override
+    public void initializeState(FunctionInitializationContext context) throws Exception {
         storedCounts =
                 context.getOperatorStateStore().getListState(new ListStateDescriptor<>("log-counts", LogCounts.TYPE));
         storedSince =
                 context.getOperatorStateStore().getListState(new ListStateDescriptor<>("log-counts-since", Types.LONG));
-        since = now();
+        since = clock.millis();
         storedSince.get().forEach(stored -> since = stored);
         logs = new LinkedHashMap<>();
         regions.forEach(region -> logs.put(region, watch(region)));
@@ -74,7 +84,8 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
     /** Every counter exists from the start, because Prometheus misses the increase with which one appears. */
     private Watched watch(@Nullable String region) {
         RegionArrivals arrivals = new RegionArrivals(region);
-        MetricGroup group = getMetricGroup().addGroup("logRegion", Objects.requireNonNullElse(region, UNKNOWN));
+        MetricGroup group =
+                getRuntimeContext().getMetricGroup().addGroup("logRegion", Objects.requireNonNullElse(region, UNKNOWN));
         Map<String, Counter> rejected = new HashMap<>();
         for (RejectionReason reason : RejectionReason.values()) {
             rejected.put(reason.name(), group.addGroup("reason", reason.name()).counter("rejected"));
@@ -82,18 +93,19 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
         if (region != null) {
             Map<String, ToDoubleFunction<RegionLog>> gauges = Map.of(
                     "silenceSeconds",
-                            log -> (double) (now() - Objects.requireNonNullElse(log.getLatestArrival(), since))
+                            log -> (double) (clock.millis() - Objects.requireNonNullElse(log.getLatestArrival(), since))
                                     / MILLIS_PER_SECOND,
                     "delaySeconds",
                             log -> (double) Objects.requireNonNullElse(log.getDelayMillis(), 0L) / MILLIS_PER_SECOND,
                     "acceptedInLastActiveHour", log -> (double) log.getAcceptedInLastActiveHour());
-            gauges.forEach((name, figure) -> group.gauge(name, () -> figure.applyAsDouble(arrivals.report(now()))));
+            gauges.forEach(
+                    (name, figure) -> group.gauge(name, () -> figure.applyAsDouble(arrivals.report(clock.millis()))));
         }
         return new Watched(arrivals, group.counter("accepted"), rejected);
     }
 
     @Override
-    public void snapshotState(StateSnapshotContext context) throws Exception {
+    public void snapshotState(FunctionSnapshotContext context) throws Exception {
         storedSince.update(List.of(since));
         storedCounts.update(logs.values().stream()
                 .flatMap(log -> log.arrivals().minutes().stream())
@@ -101,18 +113,17 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
     }
 
     @Override
-    public void processElement1(StreamRecord<CustomerReport> report) {
-        long now = now();
-        List<RegionLog> all =
-                logs.values().stream().map(log -> log.arrivals().report(now)).toList();
-        output.collect(report.copy(CustomerReport.newBuilder(report.getValue())
+    public void processElement1(CustomerReport report, Context context, Collector<CustomerReport> out) {
+        List<RegionLog> all = logs.values().stream()
+                .map(log -> log.arrivals().report(report.getTimestamp()))
+                .toList();
+        out.collect(CustomerReport.newBuilder(report)
                 .setLogs(new AccessLogReport(since, all))
-                .build()));
+                .build());
     }
 
     @Override
-    public void processElement2(StreamRecord<LogCounts> record) {
-        LogCounts counts = record.getValue();
+    public void processElement2(LogCounts counts, Context context, Collector<CustomerReport> out) {
         Watched log = logs.get(counts.regionOrNull());
         if (log == null) {
             return; // an unaligned checkpoint has kept the counts of a region that was removed since
@@ -123,9 +134,5 @@ final class LogWatch extends AbstractStreamOperator<CustomerReport>
         counts.rejected()
                 .forEach((reason, count) ->
                         Objects.requireNonNull(log.rejected().get(reason)).inc(count));
-    }
-
-    private long now() {
-        return getProcessingTimeService().getCurrentProcessingTime();
     }
 }

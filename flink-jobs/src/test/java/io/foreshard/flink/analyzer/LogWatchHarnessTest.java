@@ -10,11 +10,15 @@ import io.foreshard.schemas.AccessLogReport;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.RegionLog;
 import io.foreshard.schemas.ReportingJob;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
+import org.apache.flink.streaming.api.operators.co.CoProcessOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.util.TwoInputStreamOperatorTestHarness;
 import org.junit.jupiter.api.Test;
@@ -28,10 +32,9 @@ class LogWatchHarnessTest {
 
     private static TwoInputStreamOperatorTestHarness<CustomerReport, LogCounts, CustomerReport> harness(
             long now, String... regions) throws Exception {
-        var harness = new TwoInputStreamOperatorTestHarness<>(
-                new LogWatch(Stream.of(regions).map(Region::new).toList()));
+        var harness = new TwoInputStreamOperatorTestHarness<>(new CoProcessOperator<>(new LogWatch(
+                Stream.of(regions).map(Region::new).toList(), Clock.fixed(Instant.ofEpochMilli(now), ZoneOffset.UTC))));
         harness.setup(RecordType.ofRecord(CustomerReport.class).createSerializer(new SerializerConfigImpl()));
-        harness.setProcessingTime(now);
         return harness;
     }
 
@@ -46,7 +49,6 @@ class LogWatchHarnessTest {
     private static AccessLogReport ask(
             TwoInputStreamOperatorTestHarness<CustomerReport, LogCounts, CustomerReport> harness, long now)
             throws Exception {
-        harness.setProcessingTime(now);
         harness.getOutput().clear();
         harness.processElement1(new StreamRecord<>(CustomerReport.newBuilder()
                 .setQueryId("q")
