@@ -41,8 +41,10 @@ record CustomerVisit(
         if (!evaluation.isBacklog(segments, moment) || item.pending().size() > MAX_PENDING) {
             countPending(context(itemId, item, rule));
         }
-        boolean overtaken = before != null && accesses.lastMillis() < before.lastAccessMillis();
-        long forgetAt = overtaken ? before.forgetAtMillis() : forgetAt(accesses, item);
+        // Accesses that later ones have overtaken do not know when the item ends.
+        long forgetAt = before != null && accesses.lastMillis() < before.lastAccessMillis()
+                ? before.forgetAtMillis()
+                : forgetAt(accesses, item);
         customer.put(itemId, item, evaluation.dueAfter(segments, before, moment).forgottenAt(forgetAt));
         results.metrics().forgottenItems.inc(customer.limitTo(maximumItems));
     }

@@ -51,6 +51,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.params.SetParams;
 
 /**
  * The product's main job, on the stack of {@code scripts/stack up} with the shipped defaults: an ordinary log gets in, and a busy customer moves. The tests
@@ -225,7 +226,12 @@ class RealTrafficIT {
                     .filter(item -> regionOf(item).equals(HOME))
                     .findFirst()
                     .orElseThrow();
-            assertEquals("OK", europe.setex(session.customerId(), 1800, "three apples"));
+            assertEquals(
+                    "OK",
+                    europe.set(
+                            session.customerId(),
+                            "three apples",
+                            SetParams.setParams().ex(1800)));
             repeatUntilMoved(session, Duration.ofSeconds(1), PROMISED, () -> europe.get(session.customerId()));
             await("the session's request", () -> requested.contains(session.customerId()));
         }
