@@ -63,9 +63,11 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
     }
 
     private Optional<Obstacle> obstacleOfNewItem(ItemPlacement item, int target, AccessCosts prices) {
+        // One slow answer makes a move look nearly free, but says little about an item that has had no other.
+        double movePrice = Math.max(prices.move(), gate.settings().moveCostRoundTrips());
         boolean waits = item.run.comesFrom(target)
                 && item.isFirstVisit(target)
-                && firstVisits.isTooShort(item.run.length(), prices.access(item.homeIndex(), target), prices.move());
+                && firstVisits.isTooShort(item.run.length(), prices.access(item.homeIndex(), target), movePrice);
         if (!waits) {
             return Optional.empty();
         }

@@ -35,6 +35,12 @@ class FirstVisitsTest {
     }
 
     @Test
+    void slowAnswersDoNotMakeSuchKeysWorthAMove() {
+        planner.roundTripsPerAccess = 20;
+        atMostOneInAHundredShortVisitsIsFollowed(1);
+    }
+
+    @Test
     void tokensThatAreIssuedAndConsumedInBurstsStay() {
         int moved = 0;
         for (int burst = 0; burst < 20; burst++) {
@@ -117,7 +123,10 @@ class FirstVisitsTest {
     private boolean moves(
             ItemPlacement item, Region from, Instant start, int length, RunObservation.@Nullable PreviousRun previous) {
         now = now.plusMillis(10);
-        return planner.decider.onRun(item, new RunObservation(from, start, now, length, previous, 1), now).stream()
+        return planner
+                .decider
+                .onRun(item, new RunObservation(from, start, now, length, previous, planner.roundTripsPerAccess), now)
+                .stream()
                 .anyMatch(PlacementDecision.Move.class::isInstance);
     }
 }
