@@ -24,14 +24,16 @@ final class AccessValidation {
 
     private final TimeScale timeScale;
     private final Duration futureTolerance;
+    private final long clockToleranceMillis;
     private final InstantSource clock;
 
-    /** The latest time that was possible when the clock was read last: reading it for each access would cost more than all other checks. */
-    private long latestPossible = Long.MIN_VALUE;
+    /** The latest time that was credible when the clock was read last: reading it for each access would cost more than all other checks. */
+    private long latestCredible = Long.MIN_VALUE;
 
     AccessValidation(AnalyzerSettings settings, InstantSource clock) {
         this.timeScale = settings.timeScale();
         this.futureTolerance = settings.futureTolerance();
+        this.clockToleranceMillis = settings.clockTolerance().toMillis();
         this.clock = clock;
     }
 
@@ -44,29 +46,36 @@ final class AccessValidation {
         if (identity.isPresent()) {
             return Decoded.rejected(RejectionReason.INVALID_IDENTITY, identity.get());
         }
-        Optional<String> absurdity = absurdity(event.getTimestamp());
-        return absurdity.isEmpty() ? decoded : Decoded.rejected(RejectionReason.ABSURD_TIMESTAMP, absurdity.get());
+        long timestamp = event.getTimestamp();
+        if (timestamp < EARLIEST_MILLIS) {
+            return absurd(timestamp, "lies before " + EARLIEST + "; expected milliseconds since 1970, not seconds");
+        }
+        return timestamp <= latestCredible ? decoded : checkByClock(event);
     }
 
-    private Optional<String> absurdity(long timestamp) {
-        if (timestamp < EARLIEST_MILLIS) {
-            return Optional.of("timestamp " + timestamp + " lies before " + EARLIEST
-                    + "; expected milliseconds since 1970, not seconds");
-        }
-        if (timestamp <= latestPossible) {
-            return Optional.empty();
-        }
+    /**
+     * No access happens after it was read, so one from a fast clock is dated at the present. With its own time, it would make the accesses of all other regions
+     * look old until that time has come, and the item would not follow them.
+     */
+    private Decoded<AccessEvent> checkByClock(AccessEvent event) {
+        long timestamp = event.getTimestamp();
         long now = timeScale.toEventMillis(clock.millis());
-        latestPossible = now + futureTolerance.toMillis();
-        if (timestamp > latestPossible) {
-            Optional<String> unit = EventTime.foreignUnit(timestamp);
-            if (unit.isPresent()) {
-                return Optional.of("timestamp " + timestamp + " seems to be in " + unit.get()
-                        + "; expected milliseconds since 1970");
-            }
-            return Optional.of("timestamp " + timestamp + " lies more than " + futureTolerance + " after event time "
-                    + Instant.ofEpochMilli(now) + "; compare the clocks, and timeScale");
+        latestCredible = now + clockToleranceMillis;
+        if (timestamp <= latestCredible) {
+            return Decoded.of(event);
         }
-        return Optional.empty();
+        if (timestamp <= now + futureTolerance.toMillis()) {
+            return Decoded.of(AccessEvent.newBuilder(event).setTimestamp(now).build());
+        }
+        return absurd(
+                timestamp,
+                EventTime.foreignUnit(timestamp)
+                        .map(unit -> "seems to be in " + unit + "; expected milliseconds since 1970")
+                        .orElseGet(() -> "lies more than " + futureTolerance + " after event time "
+                                + Instant.ofEpochMilli(now) + "; compare the clocks, and timeScale"));
+    }
+
+    private static Decoded<AccessEvent> absurd(long timestamp, String why) {
+        return Decoded.rejected(RejectionReason.ABSURD_TIMESTAMP, "timestamp " + timestamp + " " + why);
     }
 }

@@ -94,9 +94,13 @@ public record AnalyzerSettings(
         return AnalyzerModel.refreshWindows(analyzer);
     }
 
-    /** How far a record's time may lie ahead of the clock, event time: two hosts never agree to the millisecond. */
+    /** Returns the event time by which an access may lie ahead of the clock and keep its time, since two hosts never agree to the millisecond. */
+    Duration clockTolerance() {
+        return timeScale.toEventDuration(Duration.ofSeconds(1));
+    }
+
+    /** Returns the event time by which an access may lie ahead of the clock and still count. */
     Duration futureTolerance() {
-        Duration second = timeScale.toEventDuration(Duration.ofSeconds(1));
-        return analyzer.lateness().compareTo(second) > 0 ? analyzer.lateness() : second;
+        return analyzer.lateness().compareTo(clockTolerance()) > 0 ? analyzer.lateness() : clockTolerance();
     }
 }

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.schemas.AccessEvent;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,31 @@ class AccessValidationTest {
                 RejectionReason.ABSURD_TIMESTAMP,
                 reason("anna", "cart", "eu-west", Instant.ofEpochMilli(NOW.getEpochSecond())));
         assertEquals(RejectionReason.ABSURD_TIMESTAMP, reason("anna", "cart", "eu-west", Instant.ofEpochMilli(-1)));
+    }
+
+    @Test
+    void anAccessFromAFastClockIsDatedWhenItIsRead() {
+        assertEquals(NOW, countedAt(NOW.plusSeconds(240)));
+        assertEquals(NOW, countedAt(NOW.plusSeconds(2)));
+        assertEquals(NOW.plusMillis(900), countedAt(NOW.plusMillis(900)));
+        assertEquals(NOW.minusSeconds(240), countedAt(NOW.minusSeconds(240)));
+    }
+
+    @Test
+    void oneLineFromTheFutureDoesNotHideTheRunOfAnotherRegion() throws Exception {
+        try (AnalysisHarness analysis = AnalysisHarness.open(Map.of())) {
+            long now = NOW.toEpochMilli();
+            analysis.clock(now).access("anna", "cart", "eu-west", countedAt(NOW.plusSeconds(240)).toEpochMilli());
+            analysis.clock(now + 5_000).access("anna", "cart", "us-east", now + 5_000);
+
+            assertEquals(
+                    List.of("eu-west", "us-east"),
+                    analysis.runs().stream().map(AccessRun::getRegion).toList());
+        }
+    }
+
+    private Instant countedAt(Instant logged) {
+        return Instant.ofEpochMilli(check("anna", "cart", "eu-west", logged).orElseThrow().getTimestamp());
     }
 
     private RejectionReason reason(String customer, String item, String region, Instant time) {
