@@ -1,0 +1,126 @@
+package io.foreshard.runtime;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes the rounds of one {@link Task}: it checks the precondition, campaigns, runs the work and chooses the pause. One thread runs it, and any may read it. */
+final class Rounds {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
+
+    /** A campaign is a transaction in etcd, which a task with a short interval must not cause in every round. */
+    private static final Duration CAMPAIGN_EVERY = Duration.ofSeconds(1);
+
+    /** Some rounds last for a whole term. One that has run for this long, which exceeds the timeouts of its calls, has overcome the failure before it. */
+    private static final Duration RECOVERED_AFTER = Duration.ofMinutes(1);
+
+    private final Task task;
+    private final Ticker ticker;
+    private final Predicate<RuntimeException> isOutage;
+    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
+    private final AtomicLong failures = new AtomicLong();
+    private volatile TaskState state = TaskState.WAITING;
+    private volatile boolean working;
+    private volatile long workingSinceNanos;
+    private long failuresInARow;
+    private long campaignDueNanos;
+
+    /** This is also true after a campaign without an answer, which may have won. */
+    private boolean mayLead;
+
+    Rounds(Task task, Ticker ticker, Predicate<RuntimeException> isOutage) {
+        this.task = task;
+        this.ticker = ticker;
+        this.isOutage = isOutage;
+        this.campaignDueNanos = ticker.nanos();
+    }
+
+    TaskState state() {
+        return hasWorkedForLong() ? TaskState.RUNNING : state;
+    }
+
+    long failures() {
+        return failures.get();
+    }
+
+    String consequence() {
+        return task.consequence;
+    }
+
+    /** Takes one round, and returns the pause before the next. */
+    Duration next() throws InterruptedException {
+        try {
+            state = attempt();
+            recover();
+            return task.interval;
+        } catch (RuntimeException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("the task was stopped during a call: " + e);
+            }
+            fail(e);
+            return task.backoff.after(failuresInARow);
+        } finally {
+            working = false;
+        }
+    }
+
+    private TaskState attempt() throws InterruptedException {
+        Leadership election = task.election;
+        if (!task.precondition.getAsBoolean()) {
+            task.otherwise.run();
+            if (election != null && mayLead) {
+                election.resign();
+                mayLead = false;
+            }
+            return TaskState.WAITING;
+        }
+        if (election != null && !leads(election)) {
+            task.otherwise.run();
+            return TaskState.STANDBY;
+        }
+        state = failuresInARow > 0 ? TaskState.FAILING : TaskState.RUNNING;
+        workingSinceNanos = ticker.nanos();
+        working = true;
+        task.round.run();
+        return TaskState.RUNNING;
+    }
+
+    private boolean leads(Leadership election) {
+        long now = ticker.nanos();
+        boolean isUnknown = mayLead && election.term().isEmpty();
+        if (isUnknown || now - campaignDueNanos >= 0) {
+            campaignDueNanos = now + CAMPAIGN_EVERY.toNanos();
+            mayLead = true; // stays so if the call fails
+            mayLead = election.campaign();
+        }
+        return mayLead && election.term().isPresent();
+    }
+
+    private boolean hasWorkedForLong() {
+        return working && ticker.nanos() - workingSinceNanos >= RECOVERED_AFTER.toNanos();
+    }
+
+    private void recover() {
+        failuresInARow = 0;
+        if (outages.recovered() && state == TaskState.RUNNING) {
+            LOG.info("task {} works again", task.name);
+        }
+    }
+
+    private void fail(RuntimeException failure) {
+        state = TaskState.FAILING;
+        if (hasWorkedForLong()) {
+            recover();
+        }
+        failuresInARow++;
+        failures.incrementAndGet();
+        if (isOutage.test(failure)) {
+            outages.warn("task {}: {}: {}", task.name, task.consequence, failure.getMessage());
+        } else {
+            LOG.error("task {}: {}", task.name, task.consequence, failure);
+        }
+    }
+}

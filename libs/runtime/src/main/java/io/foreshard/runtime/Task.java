@@ -1,0 +1,93 @@
+package io.foreshard.runtime;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes work that a {@link Supervisor} repeats. One thread builds it and then passes it to the supervisor.
+ *
+ * <pre>{@code
+ * supervisor.start(Task.every("policy-enforcer", Duration.ofSeconds(1), enforcer::runRound)
+ *         .when(policies::areKnown)
+ *         .electedBy(election)
+ *         .failureMeans("the placement policies are not enforced at present"));
+ * }</pre>
+ */
+public final class Task {
+
+    /** Work has to resume soon after an outage, so the pause after failures grows to this, or stays at a longer interval. */
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+
+    final String name;
+    final Duration interval;
+    final Round round;
+    Duration delay = Duration.ZERO;
+    BooleanSupplier precondition = () -> true;
+
+    @Nullable
+    Leadership election;
+
+    Runnable otherwise = () -> {};
+    Backoff backoff;
+    String consequence = "its work is not done at present";
+
+    /** One round of the work. It may block, and it reports a failure by throwing. */
+    @FunctionalInterface
+    public interface Round {
+        void run() throws InterruptedException;
+    }
+
+    private Task(String name, Duration interval, Round round) {
+        this.name = name;
+        this.interval = interval;
+        this.round = round;
+        this.backoff = Backoff.doubling(interval, interval.compareTo(MAX_PAUSE) > 0 ? interval : MAX_PAUSE);
+    }
+
+    /**
+     * Describes a task whose first round begins immediately.
+     *
+     * @param name names its thread and labels its metrics
+     * @param interval the pause between two rounds
+     */
+    public static Task every(String name, Duration interval, Round round) {
+        return new Task(name, interval, round);
+    }
+
+    /** Delays the first round. */
+    public Task after(Duration delay) {
+        this.delay = delay;
+        return this;
+    }
+
+    /** Runs rounds only while this holds. Otherwise the process does not campaign and resigns, so that it keeps the task from no process that can do it. */
+    public Task when(BooleanSupplier precondition) {
+        this.precondition = precondition;
+        return this;
+    }
+
+    /** Runs rounds only while this process leads. A long round has to check the term itself. */
+    public Task electedBy(Leadership election) {
+        this.election = election;
+        return this;
+    }
+
+    /** Runs this in place of a round while the precondition does not hold or another process leads. */
+    public Task otherwise(Runnable otherwise) {
+        this.otherwise = otherwise;
+        return this;
+    }
+
+    /** Sets the pauses after failed rounds. */
+    public Task backingOff(Backoff backoff) {
+        this.backoff = backoff;
+        return this;
+    }
+
+    /** Sets what the log and the probes report while rounds fail, such as {@code old copies are not deleted at present}. */
+    public Task failureMeans(String consequence) {
+        this.consequence = consequence;
+        return this;
+    }
+}

@@ -1,0 +1,16 @@
+package io.foreshard.runtime;
+
+/** What a supervised task is doing. The names, in lower case, are the label {@code state} of {@code foreshard_task_state}. */
+public enum TaskState {
+    /** It has not begun, or its precondition does not hold. */
+    WAITING,
+    /** Another process is elected for it. */
+    STANDBY,
+    RUNNING,
+    /** Its last round has failed, and it tries again. */
+    FAILING,
+    /** It has completed, or was asked to stop. */
+    STOPPED,
+    /** Its thread has ended unexpectedly, which only a restart of the process repairs. */
+    DEAD
+}

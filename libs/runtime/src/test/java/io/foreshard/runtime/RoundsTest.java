@@ -1,0 +1,168 @@
+package io.foreshard.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class RoundsTest {
+
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private final FakeElection election = new FakeElection();
+    private long nanos;
+    private boolean able = true;
+    private int worked;
+    private int skipped;
+    private Task.Round work = () -> worked++;
+    private final Rounds rounds = new Rounds(
+            Task.every("test", INTERVAL, () -> work.run())
+                    .when(() -> able)
+                    .electedBy(election)
+                    .otherwise(() -> skipped++),
+            () -> nanos,
+            IllegalStateException.class::isInstance);
+
+    private static final class FakeElection implements Leadership {
+        boolean taken;
+        boolean silent;
+        boolean holdsKey;
+        boolean knowsTerm;
+        int campaigns;
+
+        @Override
+        public boolean campaign() {
+            campaigns++;
+            holdsKey = !taken;
+            if (silent) {
+                outage();
+            }
+            knowsTerm = holdsKey;
+            return holdsKey;
+        }
+
+        @Override
+        public OptionalLong term() {
+            return knowsTerm ? OptionalLong.of(1) : OptionalLong.empty();
+        }
+
+        @Override
+        public void resign() {
+            knowsTerm = false;
+            if (silent) {
+                outage();
+            }
+            holdsKey = false;
+        }
+    }
+
+    private static void outage() {
+        throw new IllegalStateException("no answer");
+    }
+
+    /** Returns the pauses in milliseconds. */
+    private List<Long> take(int count) throws InterruptedException {
+        List<Long> pauses = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Duration pause = rounds.next();
+            nanos += pause.toNanos();
+            pauses.add(pause.toMillis());
+        }
+        return pauses;
+    }
+
+    @Test
+    void aProcessThatCannotDoTheTaskDoesNotCampaign() throws InterruptedException {
+        able = false;
+        take(8);
+        assertEquals(List.of(0, 0, 8), List.of(election.campaigns, worked, skipped));
+        assertEquals(TaskState.WAITING, rounds.state());
+    }
+
+    @Test
+    void aLeaderThatLosesItsPreconditionResignsAsSoonAsItCan() throws InterruptedException {
+        take(1);
+        able = false;
+        election.silent = true;
+        take(1);
+        assertTrue(election.holdsKey);
+        election.silent = false;
+        take(1);
+        assertFalse(election.holdsKey);
+        assertEquals(1, worked);
+    }
+
+    @Test
+    void aCampaignWithoutAnAnswerIsNeitherLostNorForgotten() throws InterruptedException {
+        election.silent = true;
+        take(2);
+        assertEquals(TaskState.FAILING, rounds.state());
+        election.silent = false;
+        able = false;
+        take(1);
+        assertFalse(election.holdsKey);
+    }
+
+    @Test
+    void aStandbyCampaignsOncePerSecondAndTakesOver() throws InterruptedException {
+        election.taken = true;
+        take(8);
+        assertEquals(List.of(2, 0, 8), List.of(election.campaigns, worked, skipped));
+        assertEquals(TaskState.STANDBY, rounds.state());
+        election.taken = false;
+        take(4);
+        assertEquals(List.of(3, 4), List.of(election.campaigns, worked));
+    }
+
+    @Test
+    void thePauseDoublesUpToItsLimitAndASuccessResetsIt() throws InterruptedException {
+        work = RoundsTest::outage;
+        assertEquals(List.of(250L, 500L, 1000L, 2000L, 2000L), take(5));
+        assertEquals(2000L, take(100).get(99));
+        work = () -> {};
+        assertEquals(List.of(250L), take(1));
+        assertEquals(TaskState.RUNNING, rounds.state());
+        work = RoundsTest::outage;
+        assertEquals(List.of(250L, 500L), take(2));
+        assertEquals(107, rounds.failures());
+    }
+
+    @Test
+    void aDefectDoesNotEndTheTask() throws InterruptedException {
+        work = () -> {
+            throw new ArithmeticException("a defect");
+        };
+        take(2);
+        assertEquals(2, rounds.failures());
+    }
+
+    @Test
+    void aRetryCountsAsFailingUntilItHasLastedForAMinute() throws InterruptedException {
+        work = RoundsTest::outage;
+        take(3);
+        work = () -> {
+            assertEquals(TaskState.FAILING, rounds.state());
+            nanos += Duration.ofMinutes(1).toNanos();
+            assertEquals(TaskState.RUNNING, rounds.state());
+            outage();
+        };
+        assertEquals(List.of(250L), take(1));
+        assertEquals(TaskState.FAILING, rounds.state());
+    }
+
+    @Test
+    void aCallThatFailsBecauseTheTaskIsStoppedIsNoFailure() {
+        work = () -> {
+            Thread.currentThread().interrupt();
+            outage();
+        };
+        assertThrows(InterruptedException.class, rounds::next);
+        assertEquals(0, rounds.failures());
+    }
+}

@@ -1,0 +1,101 @@
+package io.foreshard.runtime;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class SupervisorTest {
+
+    private static final Duration OFTEN = Duration.ofMillis(1);
+    private static final Duration RARELY = Duration.ofDays(1);
+
+    private final Resources resources = new Resources();
+    private final Supervisor supervisor = new Supervisor(resources, () -> 0, List.of(IllegalStateException.class));
+    private final Semaphore rounds = new Semaphore(0);
+    private final CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
+
+    @AfterEach
+    void stop() {
+        resources.close();
+    }
+
+    private void recordUncaught() {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> uncaught.complete(error));
+    }
+
+    @Test
+    void anOutageIsNamedButIsNoReasonToRestart() throws InterruptedException {
+        Task.Round failing = () -> {
+            rounds.release();
+            throw new IllegalStateException("no answer about alice");
+        };
+        supervisor.start(Task.every("sweeper", OFTEN, failing).failureMeans("old copies stay"));
+        assertTrue(rounds.tryAcquire(3, 30, SECONDS));
+        assertEquals(new Health(List.of(), List.of("task sweeper: old copies stay")), supervisor.health());
+        assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"failing\",task=\"sweeper\"} 1\n"));
+    }
+
+    @Test
+    void anErrorReachesTheHandlerAndFailsTheHealth() throws Exception {
+        supervisor.start(Task.every("sweeper", OFTEN, () -> {
+            recordUncaught();
+            throw new OutOfMemoryError("planted");
+        }));
+        assertInstanceOf(OutOfMemoryError.class, uncaught.get(30, SECONDS));
+        assertFalse(supervisor.health().passes());
+    }
+
+    @Test
+    void aLoopThatReturnsUnaskedIsDead() throws Exception {
+        RunningTask task = supervisor.startLoop("intake", this::recordUncaught);
+        assertInstanceOf(Error.class, uncaught.get(30, SECONDS));
+        assertEquals(TaskState.DEAD, task.state());
+    }
+
+    @Test
+    void aStartThatThrowsIsDead() throws Exception {
+        supervisor.startOnce("startup", () -> {
+            recordUncaught();
+            throw new ArithmeticException("planted");
+        });
+        assertInstanceOf(ArithmeticException.class, uncaught.get(30, SECONDS).getCause());
+        assertFalse(supervisor.health().passes());
+    }
+
+    @Test
+    void tasksThatCompleteOrAreStoppedAreHealthy() throws Exception {
+        CompletableFuture<Thread> starter = new CompletableFuture<>();
+        supervisor.startOnce("startup", () -> starter.complete(Thread.currentThread()));
+        starter.get(30, SECONDS).join();
+        RunningTask loop = supervisor.startLoop("intake", rounds::acquireUninterruptibly, rounds::release);
+        resources.close();
+        assertEquals(TaskState.STOPPED, loop.state());
+        assertEquals(Health.FINE, supervisor.health());
+    }
+
+    @Test
+    void aTaskCanBeWokenWhileAnotherHangs() throws InterruptedException {
+        supervisor.start(Task.every("hanging", OFTEN, new Semaphore(0)::acquire));
+        RunningTask task = supervisor.start(Task.every("mover", RARELY, rounds::release));
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+        task.wake();
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+    }
+
+    @Test
+    void twoTasksCannotShareAName() {
+        Task task = Task.every("mover", RARELY, () -> {});
+        supervisor.start(task);
+        assertThrows(IllegalArgumentException.class, () -> supervisor.start(task));
+    }
+}
