@@ -160,6 +160,14 @@ groups:
           summary: '{{ $value }} migrations can only be continued by a newer release than that of {{ $labels.instance }}.'
           runbook_url: docs/runbook.md#a-process-is-down
 
+      - alert: ForeshardTaskFails
+        expr: increase(foreshard_task_failures_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The task {{ $labels.task }} of {{ $labels.instance }} keeps failing.'
+          runbook_url: docs/runbook.md#a-server-is-unavailable
+
   - name: foreshard-jobs
     rules:
       - alert: ForeshardJobMissing

@@ -230,3 +230,17 @@ tests:
       - {series: 'flink_taskmanager_job_task_operator_logRegion_reason_rejected{logRegion="_unknown", reason="UNKNOWN_REGION"}', values: '0+10x90'}
     alert_rule_test:
       - {eval_time: 80m, alertname: ForeshardLogWithoutRegion, exp_alerts: []}
+
+  - name: a task that keeps failing is reported, and one that failed briefly is not
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_task_failures_total{instance="one", task="recovery"}', values: '0+30x30'}
+      - {series: 'foreshard_task_failures_total{instance="one", task="default-rule"}', values: '0x15 5x15'}
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: ForeshardTaskFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: one, task: recovery}
+            exp_annotations:
+              summary: The task recovery of one keeps failing.
+              runbook_url: docs/runbook.md#a-server-is-unavailable

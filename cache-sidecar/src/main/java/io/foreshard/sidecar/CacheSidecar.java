@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
@@ -9,7 +10,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Starts the sidecar of one region. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration. */
+/** Starts the sidecar of one region. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
 @CommandLine.Command(
         name = "cache-sidecar",
         mixinStandardHelpOptions = true,
@@ -39,6 +40,7 @@ public final class CacheSidecar implements Callable<Integer> {
 
     /** @param arguments {@code --config FILE --region NAME} */
     public static void main(String[] arguments) {
+        UncaughtErrors.endProcess();
         System.exit(run(InstantSource.system(), arguments));
     }
 

@@ -65,7 +65,6 @@ record DataPlane(
 
     private static final Duration FIRST_RETRY = Duration.ofMillis(2);
     private static final Duration MAX_RETRY_PAUSE = Duration.ofMillis(50);
-    private static final int SECRETS_CHECK_SECONDS = 10;
 
     /** When what was on its way during a purge is purged. */
     private static final long PURGE_AGAIN_MILLIS = 700;
@@ -138,14 +137,11 @@ record DataPlane(
         Optional<RouteServer> routeServer = own.forwardingPort() == 0
                 ? Optional.empty()
                 : Optional.of(new RouteServer(own, settings.limits(), on.loops(), routes, on.log()));
-        DataPlane plane = new DataPlane(on, local, homes, reads, listings, updates, directory, server, routeServer);
-        var unused = on.timer()
-                .scheduleWithFixedDelay(
-                        plane::refreshSecrets, SECRETS_CHECK_SECONDS, SECRETS_CHECK_SECONDS, TimeUnit.SECONDS);
-        return plane;
+        return new DataPlane(on, local, homes, reads, listings, updates, directory, server, routeServer);
     }
 
-    private void refreshSecrets() {
+    /** Reads passwords and certificates from their files again. */
+    void refreshSecrets() {
         server.refreshSecrets();
         routeServer.ifPresent(RouteServer::refreshSecrets);
     }

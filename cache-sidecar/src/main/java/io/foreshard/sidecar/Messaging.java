@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -47,17 +48,19 @@ final class Messaging {
     private final Map<String, String> client;
     private final InstantSource clock;
     private final Resources resources;
+private final Supervisor supervisor;
     private final SchemaDirectory schemas;
     private final ReliableProducer producer;
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
 
     /** Connects to nothing yet. */
-    Messaging(ForeshardConfiguration configuration, Region region, InstantSource clock, Resources resources) {
+    Messaging(ForeshardConfiguration configuration, Region region, InstantSource clock, Resources resources, Supervisor supervisor) {
         this.configuration = configuration;
         this.region = region;
         this.client = configuration.kafka().clientProperties(region);
         this.clock = clock;
         this.resources = resources;
+this.supervisor = supervisor;
         this.schemas = resources.add(new SchemaDirectory(client, name(Topic.SCHEMAS), SCHEMA_TIMEOUT));
         this.producer = resources.add(newProducer());
     }
@@ -82,7 +85,7 @@ final class Messaging {
     AccessLog openAccessLog() {
         int perSecond = configuration.sidecar().accessLogPerSecond();
         return resources.add(
-                new AccessLog(producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond));
+                new AccessLog(producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond, supervisor));
     }
 
     ChangePublisher changePublisher(PartitionStore store) {
@@ -119,12 +122,12 @@ final class Messaging {
     void followChanges(ChangeFollower.Targets targets) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);
-        Thread unused = resources.thread("change-follower", follower);
+        supervisor.startLoop("change-follower", follower);
     }
 
     /** Passes the records of the topic to the handler, in the background. */
     <T extends SpecificRecord> void follow(Topic topic, Class<T> type, Duration lookback, TopicHandler<T> handler) {
         var subject = new TopicFollower.Subject<>(client, name(topic), type, lookback);
-        Thread unused = resources.thread(name(topic), new TopicFollower<>(subject, schemas, handler, clock));
+        supervisor.startLoop(topic.topicName(), new TopicFollower<>(subject, schemas, handler, clock));
     }
 }

@@ -1,5 +1,12 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.core.store.StoreException;
+import java.util.concurrent.CompletionException;
+import java.util.List;
+import io.foreshard.runtime.Health;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Supervisor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -78,7 +85,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -114,7 +120,10 @@ final class SidecarProcess implements Service {
     private static final Duration LEASE_MARGIN = Duration.ofSeconds(1);
 
     /** Between two looks for customers whose assignment another process has not completed. */
-    private static final int RECOVER_SECONDS = 2;
+    private static final Duration RECOVER_EVERY = Duration.ofSeconds(2);
+
+private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
+private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
 
     private final ForeshardConfiguration configuration;
     private final Region region;
@@ -122,8 +131,10 @@ final class SidecarProcess implements Service {
     private final SidecarConfiguration own;
     private final InstantSource clock;
     private final Resources resources = new Resources();
+    private final Supervisor supervisor = new Supervisor(
+            resources, Ticker.SYSTEM, List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
     private final ScheduledExecutorService timer =
-            Executors.newScheduledThreadPool(TIMERS, DaemonThreads.named("sidecar-timer"));
+            DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
     private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
     private final Map<PartitionId, PartitionStore> localStores = new HashMap<>();
     private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
@@ -135,6 +146,7 @@ final class SidecarProcess implements Service {
     private final EventLoops loops;
     private final DataPlane plane;
     private final KeyRuleAgreement keyRules;
+private final Readiness readiness;
     private volatile boolean ready;
 
     /**
@@ -158,7 +170,7 @@ final class SidecarProcess implements Service {
         configuration.partitions().forEach(this::openStore);
         etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
         map = resources.add(new ShardMapReader(etcd, configuration.shardMap().localEntries()));
-        messaging = new Messaging(configuration, region, clock, resources);
+        messaging = new Messaging(configuration, region, clock, resources, supervisor);
         states = new PartitionStates(clock);
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
@@ -185,13 +197,14 @@ final class SidecarProcess implements Service {
         SharedRequestPrefetch onRequest =
                 new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
         messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written));
-        watch(watermarks);
         policies.listen(plane::purge);
         messaging.follow(
                 Topic.PLACEMENT_POLICIES, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING, policies.topic());
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetch(policies, homes, shadows, onRequest);
         publishChanges(map.rule().orElseThrow(), lease);
+        supervisor.start(Task.every("secrets", SECRETS_EVERY, plane::refreshSecrets).after(SECRETS_EVERY));
+        readiness = new Readiness(keyRules, lease, policies, plane, watch(watermarks));
         LOG.info("sidecar of {} listens on {}", region, plane.server().address());
         ready = true;
     }
@@ -234,9 +247,14 @@ final class SidecarProcess implements Service {
                             own.metricsPort(),
                             "sidecars.*.metricsPort",
                             () -> metrics.registry().scrape(),
-                            () -> ready && keyRules.holds())
+                            supervisor, this::readiness)
                     .withJsonBelow("/v1/home/", this::home));
         }
+    }
+
+    private Health readiness() {
+        Health tasks = supervisor.health();
+        return ready ? readiness.addTo(tasks) : tasks.require(false, "it is starting or stopping");
     }
 
     /** The answer of FORESHARD.HOME; that command knows users, and HTTP does not. */
@@ -325,8 +343,8 @@ final class SidecarProcess implements Service {
                 messaging::requestMigration,
                 partition ->
                         states.of(partition).filter(PartitionState::draining).isPresent()));
-        var unused =
-                timer.scheduleWithFixedDelay(() -> firstHomes.recover(abandoned), 0, RECOVER_SECONDS, TimeUnit.SECONDS);
+        supervisor.start(Task.every("abandoned-assignments", RECOVER_EVERY, abandoned::complete)
+                .failureMeans("first homes that others have begun to assign cannot be completed"));
         return firstHomes;
     }
 
@@ -390,16 +408,14 @@ final class SidecarProcess implements Service {
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
     private void publishChanges(DefaultRule rule, SessionLease lease) {
         stores.forEach((id, store) -> {
-            PartitionWork.Publishing publishing = localStores.containsKey(id)
-                    ? new PartitionWork.Publishing(
-                            new Election(etcd, lease, "change-publisher-" + id, name()),
-                            messaging.changePublisher(store))
-                    : null;
-            new PartitionWork(store, rule, publishing).start(resources);
-            if (publishing != null) {
-                BooleanSupplier elected = () -> publishing.election().term().isPresent();
+            PartitionWork work = new PartitionWork(store, rule);
+            supervisor.start(work.initializing());
+            if (localStores.containsKey(id)) {
+                Election election = new Election(etcd, lease, work.publisherName(), name());
+                supervisor.start(work.publishing(election, messaging.changePublisher(store)));
+                BooleanSupplier elected = () -> election.term().isPresent();
                 new ExpirySweep(store, elected, configuration.sidecar().expirySweepPerSecond(), metrics.registry())
-                        .start(resources);
+                        .start(supervisor);
             }
         });
     }
@@ -409,16 +425,17 @@ final class SidecarProcess implements Service {
         ClockWatch watch = new ClockWatch(stores.values(), limit, clock, watermarks::compareClocks);
         watch.run();
         metrics.watch(watch, stores.keySet());
-        var unused = timer.scheduleWithFixedDelay(watch, 1, 1, TimeUnit.SECONDS);
+        supervisor.start(Task.every("clock-watch", WATCH_EVERY, watch::run));
     }
 
-    private void watch(Watermarks watermarks) {
+    private StreamWatch watch(Watermarks watermarks) {
         Duration bound = configuration.sidecar().stalenessBound();
         StreamWatch watch = new StreamWatch(watermarks, stores.keySet(), bound, metrics.registry(), clock);
-        var unused = timer.scheduleWithFixedDelay(watch, 1, 1, TimeUnit.SECONDS);
+        supervisor.start(Task.every("stream-watch", WATCH_EVERY, watch::run));
         for (PartitionId partition : stores.keySet()) {
             metrics.watch(partition, plane.homes());
         }
+return watch;
     }
 
     /** A prefetched copy is held for as long as the shortest of those that came with it. */

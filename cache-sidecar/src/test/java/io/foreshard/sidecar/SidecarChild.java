@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import java.util.OptionalInt;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
@@ -27,6 +28,10 @@ final class SidecarChild implements AutoCloseable {
 
     /** Returns at once. */
     static SidecarChild start(SidecarWorld world, Region region, Path folder, String name) throws IOException {
+        return start(world, region, folder, name, "-Xmx192m");
+    }
+
+    static SidecarChild start(SidecarWorld world, Region region, Path folder, String name, String heap) throws IOException {
         ConfigurationDocument document = world.document();
         Path file = folder.resolve(name + ".yaml");
         document.write(file);
@@ -34,7 +39,7 @@ final class SidecarChild implements AutoCloseable {
         int port = configuration.sidecar(region).orElseThrow().port();
         List<String> command = List.of(
                 JavaProgram.path().toString(),
-                "-Xmx192m",
+                heap,
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Xshare:auto",
@@ -78,6 +83,11 @@ final class SidecarChild implements AutoCloseable {
 
     boolean hasLogged(String text) throws IOException {
         return Files.readString(process.log()).contains(text);
+    }
+
+    /** It is empty while the process runs. */
+    OptionalInt exitCode() {
+        return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitCode());
     }
 
     void kill() {

@@ -1,5 +1,12 @@
 package io.foreshard.executor;
 
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.core.store.StoreException;
+import java.util.concurrent.CompletionException;
+import java.util.List;
+import io.foreshard.runtime.Health;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.console.ConsoleServer;
 import io.foreshard.core.Region;
@@ -19,6 +26,8 @@ final class ExecutorProcess implements Service {
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final Resources resources = new Resources();
+    private final Supervisor supervisor = new Supervisor(
+            resources, Ticker.SYSTEM, List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
 
     /** Closed after the rest, so that the console does not delay handing the migrations over. */
     private final Resources console = new Resources();
@@ -35,8 +44,7 @@ final class ExecutorProcess implements Service {
      */
     static ExecutorProcess start(ForeshardConfiguration configuration, String id, Region region) {
         ExecutorProcess process = new ExecutorProcess(configuration, id, region);
-        Thread unused =
-                process.resources.thread("startup", () -> process.startUp.run("http:/" + process.api.address()));
+        process.supervisor.startOnce("startup", () -> process.startUp.run("http:/" + process.api.address()));
         if (configuration.console().enabled()) {
             process.console.add(ConsoleServer.start(configuration, id, region));
         }
@@ -44,15 +52,15 @@ final class ExecutorProcess implements Service {
     }
 
     private ExecutorProcess(ForeshardConfiguration configuration, String id, Region region) {
-        this.parts = new Parts(configuration, id, region, resources);
-        this.startUp = new StartUp(parts, resources);
+        this.parts = new Parts(configuration, id, region, resources, supervisor);
+        this.startUp = new StartUp(parts, resources, supervisor);
         try {
             this.api = resources.add(new StatusServer(
                             configuration.executor().bindAddress(),
                             configuration.executor().port(),
                             "executor.port (FORESHARD_EXECUTOR_PORT)",
                             parts.metrics::scrape,
-                            this::isReady)
+                            supervisor, this::readiness)
                     .withJson(
                             "/migrations",
                             () -> MigrationsJson.of(id, parts.runner.list(), parts.runner.obstacles(), Instant.now())));
@@ -70,7 +78,16 @@ final class ExecutorProcess implements Service {
 
     /** Whether it takes requests, and may act on them. */
     boolean isReady() {
-        return startUp.isDone() && parts.plane.lease().isHeld();
+        return readiness().passes();
+    }
+
+    private Health readiness() {
+        return supervisor.health()
+                .require(startUp.takesRequests(), "it is waiting for etcd and Kafka, or is stopping")
+                .require(parts.plane.lease().isHeld(), "it has no lease in etcd")
+                .require(startUp.knowsPolicies(), "the placement policies are not known")
+                .require(parts.stores.areProbed(), "the partitions have not been probed yet")
+                .expect(!parts.controls.inDoubt(), "pauses, holds and drains may be outdated");
     }
 
     /** Takes no more requests and freezes nothing more, and lets what is being decided come to its end. */

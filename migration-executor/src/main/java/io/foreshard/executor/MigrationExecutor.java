@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
@@ -8,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Starts one migration executor. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration. */
+/** Starts one migration executor. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
 @CommandLine.Command(
         name = "executor",
         mixinStandardHelpOptions = true,
@@ -39,6 +40,7 @@ public final class MigrationExecutor implements Callable<Integer> {
     /** @param arguments {@code --config FILE --id NAME --region REGION} */
     public static void main(String[] arguments) {
         Service.logWith("log4j2-executor.xml");
+        UncaughtErrors.endProcess();
         System.exit(VersionProvider.on(new CommandLine(new MigrationExecutor())).execute(arguments));
     }
 

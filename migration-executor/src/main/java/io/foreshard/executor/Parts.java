@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
@@ -71,7 +72,7 @@ final class Parts {
     volatile OperatorControls controls = OperatorControls.NONE;
 
     /** @param resources gets all that has to be closed: the lease after the runner, but before what may take long */
-    Parts(ForeshardConfiguration configuration, String id, Region region, Resources resources) {
+    Parts(ForeshardConfiguration configuration, String id, Region region, Resources resources, Supervisor supervisor) {
         InstantSource clock = InstantSource.system();
         this.configuration = configuration;
         this.id = id;
@@ -81,10 +82,11 @@ final class Parts {
         this.kafka = configuration.kafka().clientProperties(region);
         this.etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
         this.plane = controlPlane();
-        this.outbox = resources.add(new Outbox(configuration.kafka(), kafka));
+        this.outbox = resources.add(new Outbox(configuration.kafka(), kafka, supervisor));
         this.reporter =
                 new MigrationReporter(new MigrationEvents(id, configuration.timeScale()), outbox, metrics, clock);
         this.stores = resources.add(new Stores(openStores(), () -> rule, clock));
+        stores.tasks().forEach(supervisor::start);
         resources.add(plane.lease());
         RunSettings settings = RunSettings.of(configuration, incarnation, region);
         this.limits = new Limits(settings, () -> controls, () -> executors);
@@ -96,7 +98,7 @@ final class Parts {
                 new OldCopySweeper.Partitions(
                         settings.topology(),
                         stores,
-                        partition -> controls.evacuating().contains(partition)));
+                        partition -> controls.evacuating().contains(partition)), supervisor.ticker());
         metrics.watch(runner, sweeper);
         metrics.watch(limits, stores.byPartition().keySet());
         metrics.watch(stores);

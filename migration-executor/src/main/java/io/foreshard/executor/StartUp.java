@@ -1,5 +1,11 @@
 package io.foreshard.executor;
 
+import io.foreshard.executor.publish.EventSource;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.TaskState;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
@@ -16,7 +22,6 @@ import io.foreshard.executor.publish.StatusPublisher;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionKeeper;
 import io.foreshard.executor.residency.PolicyEnforcer;
-import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.Parking;
 import io.foreshard.executor.run.PolicyCompliance;
 import io.foreshard.executor.run.Recovery;
@@ -27,7 +32,6 @@ import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.partitions.etcd.PolicyRegister;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.PlacementPolicy;
@@ -40,8 +44,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -60,46 +62,46 @@ final class StartUp {
     private static final Duration COMPLY_EVERY = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final Duration INTAKE_END = Duration.ofSeconds(3);
-    private static final String PUBLISHER = "shard-map-publisher";
 
+    private final Supervisor supervisor;
     private final Parts parts;
     private final Resources resources;
     private volatile @Nullable PoliciesInForce policiesOrNull;
     private volatile Optional<Set<OperatorPolicy>> allPolicies = Optional.empty();
     private volatile Optional<Recovery> recovery = Optional.empty();
     private volatile Set<String> knownMembers = Set.of();
-    private volatile @Nullable RunningIntake running;
+    private volatile @Nullable RunningTask recoveryTask;
+    private volatile @Nullable RunningTask intakeTask;
 
-    private record RunningIntake(RequestIntake intake, Thread thread) {}
-
-    StartUp(Parts parts, Resources resources) {
+    StartUp(Parts parts, Resources resources, Supervisor supervisor) {
         this.parts = parts;
         this.resources = resources;
+        this.supervisor = supervisor;
     }
 
-    boolean isDone() {
-        return running != null;
+    boolean takesRequests() {
+        RunningTask taking = intakeTask;
+        return taking != null && taking.state() == TaskState.RUNNING;
     }
 
     /** Ends takeovers and the intake, as far as they have begun: these have to stop first when the executor stops. */
     void stopTakingWork() throws InterruptedException {
+        RunningTask recovering = recoveryTask;
+        if (recovering != null) {
+            recovering.stop(Duration.ZERO);
+        }
         recovery.ifPresent(Recovery::close);
-        RunningIntake taking = running;
+        RunningTask taking = intakeTask;
         if (taking != null) {
-            taking.intake().stop();
-            taking.thread().join(INTAKE_END.toMillis());
+            taking.stop(INTAKE_END);
         }
     }
 
     /** @param address of the HTTP API, for the list of members */
-    void run(String address) {
-        try {
-            etcd(address);
-            kafka();
-            LOG.info("executor {} in {} takes requests", parts.id, parts.region);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    void run(String address) throws InterruptedException {
+        etcd(address);
+        kafka();
+        LOG.info("executor {} in {} takes requests", parts.id, parts.region);
     }
 
     private void etcd(String address) throws InterruptedException {
@@ -109,25 +111,35 @@ final class StartUp {
         await("a lease in etcd", () -> Optional.of(parts.plane.lease().start()));
         join(address);
         resources.add(new ControlKeys(parts.etcd).watch(changed -> parts.controls = changed));
-        ScheduledExecutorService housekeeping = timer("executor-housekeeping");
-        every(housekeeping, RULE_EVERY, this::refreshRule);
-        every(housekeeping, CANCEL_EVERY, parts.runner::cancelAsAsked);
-        every(housekeeping, Stores.PROBE_EVERY, parts.clocks);
-        every(
-                timer("executor-obstacles"),
-                ObstaclePublisher.INTERVAL,
-                new ObstaclePublisher(parts.plane, parts.runner));
-        recovery = Optional.of(resources.add(new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies)));
-        recovery.ifPresent(parts.metrics::watch);
-        Election election = new Election(parts.etcd, parts.plane.lease(), PUBLISHER, parts.id);
-        var status =
-                new StatusPublisher(parts.configuration, parts.stores, () -> parts.controls, election, parts.outbox);
-        every(housekeeping, Stores.PROBE_EVERY, status);
-        repeat(OldCopySweeper.ELECTION, parts.sweeper::runRound);
-        repeat(PUBLISHER, new ShardMapPublisher(parts.etcd, election, parts.outbox)::runRound);
+        supervisor.start(Task.every("default-rule", RULE_EVERY, this::refreshRule).failureMeans("the default rule may be outdated"));
+        supervisor.start(Task.every("cancellations", CANCEL_EVERY, parts.runner::cancelAsAsked));
+        supervisor.start(Task.every("clock-watch", Stores.PROBE_EVERY, parts.clocks::run));
+        recover();
+        supervisor.start(parts.sweeper.task());
+        publish();
     }
 
-    private boolean knowsPolicies() {
+    private void recover() {
+        var orphans = resources.add(new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies, supervisor.ticker()));
+        recovery = Optional.of(orphans);
+        parts.metrics.watch(orphans);
+        recoveryTask = supervisor.start(orphans.task());
+    }
+
+    private void publish() {
+        Election election = election(ShardMapPublisher.ELECTION);
+        var status =
+                new StatusPublisher(parts.configuration, parts.stores, () -> parts.controls, election, parts.outbox);
+        supervisor.start(status.task());
+        supervisor.start(new ObstaclePublisher(parts.plane, parts.runner).task());
+        supervisor.start(new ShardMapPublisher(parts.etcd, election, parts.outbox, supervisor.ticker()).task());
+    }
+
+    private Election election(String name) {
+        return new Election(parts.etcd, parts.plane.lease(), name, parts.id);
+    }
+
+    boolean knowsPolicies() {
         PoliciesInForce policies = policiesOrNull;
         return policies != null && policies.areKnown();
     }
@@ -160,11 +172,7 @@ final class StartUp {
     }
 
     private void refreshRule() {
-        try {
-            parts.plane.map().rule().ifPresent(found -> parts.rule = Optional.of(found));
-        } catch (ControlPlaneException e) {
-            LOG.debug("the default rule stays as it was known: {}", e.getMessage());
-        }
+        parts.plane.map().rule().ifPresent(found -> parts.rule = Optional.of(found));
     }
 
     private void kafka() throws InterruptedException {
@@ -203,7 +211,7 @@ final class StartUp {
                 ready);
         enforce(policies, directory);
         moveCustomers(policies, directory, ready);
-        running = new RunningIntake(intake, resources.thread("intake", intake, intake::stop));
+        intakeTask = supervisor.startLoop("intake", intake, intake::stop);
     }
 
     /** Keeps this executor's migrations, and all items while it is elected, to the placement policies and the capacities of the partitions. */
@@ -212,32 +220,30 @@ final class StartUp {
         var compliance = new PolicyCompliance(
                 homes, policies::of, partition -> parts.controls.evacuating().contains(partition));
         var parking = new Parking(parts.plane, parts.runner, new CustomerMoveRecords(parts.etcd)::areSupported);
-        every(timer("policy-compliance"), COMPLY_EVERY, () -> {
+        Task.Round comply = () -> {
             parts.runner.comply(compliance);
             parking.run();
-        });
+        };
+        supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply).backingOff(Backoff.constant(COMPLY_EVERY))
+                .failureMeans("migrations are not parked or checked against the policies at present"));
         var uses = elected(PolicyEnforcer.ELECTION, schemas);
         var sources = new FencePolicies.Sources(() -> allPolicies, () -> parts.rule, uses.election());
         parts.stores
                 .byPartition()
                 .forEach((id, store) -> store.tables()
-                        .ifPresent(tables -> every(
-                                timer("fence-policies-" + id),
-                                FencePolicies.INTERVAL,
-                                new FencePolicies(id, tables, homes, sources))));
+                        .map(tables -> new FencePolicies(id, tables, homes, sources, supervisor.ticker()).task()).ifPresent(supervisor::start));
         var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
-        repeat(
-                PolicyEnforcer.ELECTION,
-                new PolicyEnforcer(parts.configuration, inForce, uses, parts.sweeper)::runRound);
+        supervisor.start(
+                new PolicyEnforcer(parts.configuration, inForce, uses, parts.sweeper).task());
         var keeper = new PartitionKeeper(
                 parts.configuration, parts.etcd, inForce, elected(PartitionKeeper.ELECTION, schemas));
-        repeat(PartitionKeeper.ELECTION, keeper::runRound);
+        supervisor.start(keeper.task());
     }
 
     /** What a task needs that demands migrations while this executor is elected for it. */
     private PolicyEnforcer.Parts elected(String election, SchemaDirectory schemas) {
         return new PolicyEnforcer.Parts(
-                new Election(parts.etcd, parts.plane.lease(), election, parts.id),
+                election(election),
                 parts.plane.map(),
                 new PolicyRegister(parts.etcd),
                 parts.stores,
@@ -247,32 +253,20 @@ final class StartUp {
                 parts.outbox,
                 parts.metrics,
                 parts.kafka,
-                schemas);
+schemas, supervisor.ticker());
     }
 
     private void moveCustomers(PoliciesInForce policies, SchemaDirectory schemas, BooleanSupplier ready) {
         var homes = new CustomerHomes(parts.configuration, parts.etcd, parts.stores, parts.limits, policies::of);
-        var election = new Election(parts.etcd, parts.plane.lease(), CustomerMover.ELECTION, parts.id);
-        var uses = new CustomerMover.Parts(election, ready, parts.outbox, parts.reporter, parts.kafka, schemas);
-        Thread unused = resources.thread(CustomerMover.ELECTION, new CustomerMover(homes, uses));
+        var events = new EventSource(parts.configuration.kafka(), parts.region, schemas);
+        var mover = new CustomerMover(homes, election(CustomerMover.ELECTION), parts.outbox, parts.reporter, events);
+        resources.add(mover).start(supervisor, ready);
         if (parts.configuration.shardMap().followItems()) {
             var keyRules = new KeyRules(parts.configuration.sidecar().keyRules());
-            parts.reporter.listenToMoves(resources.add(new ItemFollower(homes, keyRules, ready))::onMoved);
+            var follower = new ItemFollower(homes, keyRules, ready, supervisor.ticker());
+follower.tasks().forEach(supervisor::start);
+parts.reporter.listenToMoves(follower::onMoved);
         }
-    }
-
-    private void repeat(String name, Rounds.Task task) {
-        Thread unused = resources.thread(name, new Rounds(name, task));
-    }
-
-    private ScheduledExecutorService timer(String name) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name));
-        resources.add(timer::shutdownNow);
-        return timer;
-    }
-
-    private static void every(ScheduledExecutorService timer, Duration interval, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(task, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import io.foreshard.servers.HealthChecks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -200,6 +201,7 @@ class ExecutorRecoveryIT {
 
             servers.etcd.stop();
             TestClient.await("the loss of the lease", SOON, () -> !executor.isReady());
+            assertEquals(200, HealthChecks.status(executor.port(), "/health"), "a restart would not help");
             assertEquals(
                     "one",
                     client.store(new PartitionId(request.getTargetPartition()))

@@ -1,8 +1,8 @@
 package io.foreshard.sidecar.changes;
 
+import java.util.concurrent.CompletionException;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
@@ -67,7 +67,6 @@ public final class ChangePublisher {
     private long position;
     private long watermark;
     private long heartbeatAtMillis;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
 
     public ChangePublisher(PartitionStore store, ReliableProducer producer, String topic, InstantSource clock) {
         this.store = store;
@@ -84,7 +83,7 @@ public final class ChangePublisher {
         published.clear();
     }
 
-    /** Publishes new changes, and the watermark when it is due. A failure is logged once, and the next call tries again. */
+    /** Publishes new changes, and the watermark when it is due. After a failure, which it throws, the next call tries again. */
     public void publish() throws InterruptedException {
         if (System.nanoTime() - pausedUntilNanos < 0) {
             return;
@@ -92,14 +91,8 @@ public final class ChangePublisher {
         try {
             publishPages();
             trim();
-            if (outages.recovered()) {
-                LOG.info("the change log of partition '{}' is published again", store.id());
-            }
-        } catch (StoreException | KafkaException | ExecutionException | TimeoutException e) {
-            outages.warn(
-                    "the change log of partition '{}' cannot be published: {}; its items are not served from caches",
-                    store.id(),
-                    e.getMessage());
+        } catch (KafkaException | ExecutionException | TimeoutException e) {
+            throw new CompletionException(e);
         }
     }
 

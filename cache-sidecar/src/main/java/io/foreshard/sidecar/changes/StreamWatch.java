@@ -49,10 +49,15 @@ public final class StreamWatch implements Runnable {
         return millis == Long.MAX_VALUE ? Double.POSITIVE_INFINITY : millis / 1000.0;
     }
 
+    /** Returns whether the partition's changes arrive within the staleness bound. Any thread may call it. */
+    public boolean isCurrent(PartitionId partition) {
+        return watermarks.lagMillis(partition, clock.millis()) <= bound.toMillis();
+    }
+
     @Override
     public void run() {
         for (PartitionId partition : partitions) {
-            boolean current = watermarks.lagMillis(partition, clock.millis()) <= bound.toMillis();
+            boolean current = isCurrent(partition);
             if (current && silent.remove(partition)) {
                 LOG.info("the change log of partition '{}' is current: its items are served from caches", partition);
             } else if (!current && silent.add(partition)) {

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.runtime.Backoff;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.ItemId;
@@ -18,10 +19,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Routes {
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(25);
 
     /** The longest pause is 3.2 s, and the pauses before attempts 2 to 9 add up to 6.4 s. */
-    private static final int MAX_DOUBLINGS = 7;
+    private static final Backoff PAUSES = Backoff.doubling(Duration.ofMillis(25), Duration.ofMillis(3200));
 
     private final HomeCommands homes;
     private final Users users;
@@ -87,7 +87,7 @@ public final class Routes {
         if (question.attempt() == 1) {
             return homes.route(question);
         }
-        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(question.attempt() - 2, MAX_DOUBLINGS));
+        Duration pause = PAUSES.after(question.attempt() - 1L);
         return homes.awaitMove(item, pause).thenCompose(over -> homes.route(question));
     }
 }

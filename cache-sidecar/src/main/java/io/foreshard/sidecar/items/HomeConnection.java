@@ -32,6 +32,7 @@ final class HomeConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HomeConnection.class);
     private static final int READS_PER_CALL = 1000;
     private static final int GROUPS_PER_BATCH = 256;
+private static final String SEE_LOG = "see the sidecar's log";
 
     /** Writes that share a call are limited to this size by {@link HomeRequest.Write#size}, because the first of them waits for the last. */
     private static final long PROMPT_BATCH_BYTES = 32 << 10;
@@ -64,7 +65,7 @@ final class HomeConnection implements AutoCloseable {
 
     private Lane<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
         ToLongFunction<HomeRequest.Write> size = write -> write.goesAlone() ? maxBatch : write.size();
-        return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::write);
+        return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
     }
 
     /** A home counts as down when most of its latest calls had no answer; a second later it is tried again. */
@@ -122,8 +123,13 @@ final class HomeConnection implements AutoCloseable {
     private void readGroups(List<List<HomeRequest.Read>> groups) {
         List<HomeRequest.Read> all = new ArrayList<>();
         groups.forEach(all::addAll);
+        try {
         for (int from = 0; from < all.size(); from += READS_PER_CALL) {
             readBatch(all.subList(from, Math.min(all.size(), from + READS_PER_CALL)));
+        }
+        } catch (Error e) {
+            all.forEach(read -> homes.giveUp(read, Routing.Reason.BROKEN, SEE_LOG));
+            throw e;
         }
     }
 
@@ -148,6 +154,16 @@ final class HomeConnection implements AutoCloseable {
             batch.forEach(read -> homes.onFailure(read, e));
         } catch (RuntimeException e) {
             batch.forEach(read -> homes.onDefect(read, e));
+        }
+    }
+
+    /** An error can strike after the store has applied a write, so its client must not be answered that nothing was done. */
+    private void writeBatch(List<HomeRequest.Write> batch) {
+        try {
+            write(batch);
+        } catch (Error e) {
+            batch.forEach(write -> homes.giveUp(write, Routing.Reason.UNKNOWN, SEE_LOG));
+            throw e;
         }
     }
 
@@ -223,6 +239,10 @@ final class HomeConnection implements AutoCloseable {
             return breaker.executeSupplier(call);
         } catch (CallNotPermittedException e) {
             throw new StoreException(StoreException.Code.UNREACHABLE, "it has not answered recently", e);
+        } catch (Error e) {
+            // The breaker records only exceptions. If it is half open, it would wait for this call forever.
+            breaker.releasePermission();
+            throw e;
         }
     }
 

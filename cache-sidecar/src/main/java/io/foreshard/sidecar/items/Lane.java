@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.DaemonThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -80,6 +81,8 @@ public final class Lane<T> implements AutoCloseable {
                 return;
             } catch (RuntimeException e) {
                 LOG.error("a task of {} failed", Thread.currentThread().getName(), e);
+            } catch (Error e) {
+                UncaughtErrors.report(e); // in a JVM that continues, nothing would replace this thread
             }
             batch.clear();
         }

@@ -1,9 +1,10 @@
 package io.foreshard.sidecar.log;
 
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.RunningTask;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
@@ -59,7 +60,7 @@ public final class AccessLog implements AutoCloseable {
     private final TimeScale timeScale;
     private final BlockingQueue<Entry> waiting;
     private final Allowance allowance;
-    private final Thread worker = DaemonThreads.of("access-log", this::run);
+    private final RunningTask task;
     private final RecordCodec<AccessEvent> codec = RecordCodec.of(AccessEvent.class);
     private final LongAdder dropped = new LongAdder();
     private final LongAdder sent = new LongAdder();
@@ -69,14 +70,14 @@ public final class AccessLog implements AutoCloseable {
      * @param producer is closed by the caller, and may block the log's own thread
      * @param perSecond the maximum rate of events; further ones are dropped and counted
      */
-    public AccessLog(ReliableProducer producer, String topic, Region region, TimeScale timeScale, int perSecond) {
+    public AccessLog(ReliableProducer producer, String topic, Region region, TimeScale timeScale, int perSecond, Supervisor supervisor) {
         this.producer = producer;
         this.topic = topic;
         this.region = region;
         this.timeScale = timeScale;
         this.waiting = new ArrayBlockingQueue<>(MAX_PENDING);
         this.allowance = new Allowance(perSecond);
-        worker.start();
+        this.task = supervisor.startLoop("access-log", this::run, () -> closed = true);
     }
 
     /** Returns how many of these accesses may be added, and counts the others as dropped. Never blocks. */
@@ -167,12 +168,10 @@ public final class AccessLog implements AutoCloseable {
     /** Sends what is in the buffer, for a second at most. */
     @Override
     public void close() {
-        closed = true;
         try {
-            worker.join(CLOSE_MILLIS);
+            task.close(Duration.ofMillis(CLOSE_MILLIS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        worker.interrupt();
     }
 }

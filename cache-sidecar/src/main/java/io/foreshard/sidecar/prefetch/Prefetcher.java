@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +61,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private final PrefetchMetrics metrics;
     private final InstantSource clock;
     private final ScheduledExecutorService own =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("prefetch"));
+            DaemonThreads.timer(1, DaemonThreads.named("prefetch"));
     private final PrefetchLedger<Key> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
     private final Map<PartitionId, Deque<Fetch>> waiting = new HashMap<>();
     private final Set<PartitionId> busy = new HashSet<>();

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.changes;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,7 +53,8 @@ class ChangePublisherIT {
         try (ReliableProducer producer = new ReliableProducer(client, "schemas", List.of("changes"))) {
             assertTrue(producer.awaitOpen(Duration.ofSeconds(30)));
             ChangePublisher publisher = new ChangePublisher(restored(), producer, "changes", InstantSource.system());
-            for (int i = 0; i < 4; i++) {
+            assertThrows(StoreException.class, publisher::publish);
+            for (int i = 0; i < 3; i++) {
                 publisher.publish();
             }
             assertEquals(2, trims.get());

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.servers.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -138,6 +139,32 @@ class HomesTest {
         HomeException reported = failureOfWrite();
         assertEquals(Routing.Reason.UNKNOWN, reported.reason());
         assertTrue(String.valueOf(reported.getMessage()).startsWith("UNKNOWN whether"), reported.toString());
+    }
+
+    private static WriteOutcome outOfMemory() {
+        throw new OutOfMemoryError("caused by the test");
+    }
+
+    @Test
+    void an_error_neither_leaves_its_write_unanswered_nor_ends_the_only_writer() throws Exception {
+        answers.add(HomesTest::outOfMemory);
+        assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
+        Written unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void an_error_does_not_keep_a_permit_of_the_half_open_breaker() throws Exception {
+        answers.addAll(Collections.nCopies(100, failing(Code.UNREACHABLE)));
+        while (!homes.isDown(PARTITION)) {
+            assertEquals(Routing.Reason.UNREACHABLE, failureOfWrite().reason());
+        }
+        answers.clear();
+        answers.add(HomesTest::outOfMemory);
+        Await.atMost(Duration.ofSeconds(10))
+                .until("the first call after the pause", () -> failureOfWrite().reason() == Routing.Reason.UNKNOWN);
+        for (int i = 0; i < 10; i++) {
+            Written unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+        }
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.foreshard.runtime;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -37,5 +41,29 @@ public final class DaemonThreads {
                 threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), named(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** A timer for delays and timeouts. The JDK's own hides the error of a task in a future that nothing reads, while this one reports it as uncaught. */
+    public static ScheduledThreadPoolExecutor timer(int threads, ThreadFactory factory) {
+        return new ScheduledThreadPoolExecutor(threads, factory) {
+            @Override
+            protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
+                if (task instanceof Future<?> outcome && outcome.isDone() && !outcome.isCancelled()) {
+                    reportError(outcome);
+                }
+            }
+        };
+    }
+
+    private static void reportError(Future<?> done) {
+        try {
+            Object unused = done.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                UncaughtErrors.report(error);
+            }
+        }
     }
 }

@@ -11,6 +11,9 @@ public interface Service extends AutoCloseable {
     int FAILED = 1;
     int WRONG_USE = 2;
 
+    /** The exit code after an uncaught error, which the JVM also uses for {@code -XX:+ExitOnOutOfMemoryError}. */
+    int CRASHED = 3;
+
     /** Accepts no new work and finishes what has begun; called before {@link #close}. */
     void drain() throws InterruptedException;
 

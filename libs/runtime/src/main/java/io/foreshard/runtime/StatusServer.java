@@ -1,5 +1,6 @@
 package io.foreshard.runtime;
 
+import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -11,13 +12,12 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * HTTP for orchestrators and Prometheus: {@code /health} answers 200 while the process runs, {@code /ready} 200 or 503, {@code /metrics}
- * the metrics. Further pages can be added. A request that does not arrive completely within 5 s is dropped, so slow clients cannot
+ * HTTP for orchestrators and Prometheus: {@code /health} fails if the process needs a restart, {@code /ready} fails while it cannot work, and
+ * {@code /metrics} has the metrics. Further pages can be added. A request that does not arrive completely within 5 s is dropped, so slow clients cannot
  * block the others for longer. Thread-safe.
  */
 public final class StatusServer implements AutoCloseable {
@@ -29,7 +29,7 @@ public final class StatusServer implements AutoCloseable {
     private static final String JSON = "application/json; charset=utf-8";
 
     private final HttpServer server;
-    private final BooleanSupplier ready;
+    private final Supplier<Health> ready;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status-http"));
 
     static { // the JDK's server reads these once, when its first instance is created
@@ -45,7 +45,7 @@ public final class StatusServer implements AutoCloseable {
      * @param portOption for the message when the port is taken, e.g. {@code executor.port}
      * @throws IllegalStateException if it cannot listen there
      */
-    public StatusServer(String address, int port, String portOption, Supplier<String> metrics, BooleanSupplier ready) {
+    public StatusServer(String address, int port, String portOption, Supplier<String> metrics, Supervisor supervisor, Supplier<Health> ready) {
         try {
             server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);
         } catch (IOException e) {
@@ -56,14 +56,23 @@ public final class StatusServer implements AutoCloseable {
         }
         this.ready = ready;
         server.setExecutor(threads);
-        server.createContext("/health", exchange -> answer(exchange, 200, TEXT, "ok\n"));
+        server.createContext("/health", exchange -> probe(exchange, supervisor.health(), "ok", "broken"));
+        server.createContext("/ready", exchange -> probe(exchange, ready.get(), "ready", "not ready"));
         server.createContext(
-                "/metrics", exchange -> answer(exchange, 200, TEXT, metrics.get() + Build.CURRENT.metric()));
-        server.createContext("/ready", exchange -> {
-            boolean now = ready.getAsBoolean();
-            answer(exchange, now ? 200 : 503, TEXT, now ? "ready\n" : "not ready\n");
-        });
+                "/metrics", exchange -> answer(exchange, 200, TEXT, metrics.get() + supervisor.metrics() + Build.CURRENT.metric()));
         server.start();
+    }
+
+    /** The first line is one of three verdicts, and the others are its reasons. A doubt fails the probe only for a caller that asks with {@code ?strict}. */
+    private static void probe(HttpExchange exchange, Health health, String fine, String failed) throws IOException {
+        boolean isFine = health.equals(Health.FINE);
+        boolean strict = "strict".equals(exchange.getRequestURI().getQuery());
+        List<String> lines = new ArrayList<>();
+        lines.add(isFine ? fine : health.passes() ? "degraded" : failed);
+        lines.addAll(health.faults());
+        lines.addAll(health.doubts());
+        boolean passes = strict ? isFine : health.passes();
+        answer(exchange, passes ? 200 : 503, TEXT, String.join("\n", lines) + "\n");
     }
 
     /** Adds a page. */
@@ -80,7 +89,7 @@ public final class StatusServer implements AutoCloseable {
      */
     public StatusServer withJsonBelow(String path, UnaryOperator<String> content) {
         server.createContext(path, exchange -> {
-            if (!ready.getAsBoolean()) {
+            if (!ready.get().passes()) {
                 answer(exchange, 503, TEXT, "not ready\n");
                 return;
             }

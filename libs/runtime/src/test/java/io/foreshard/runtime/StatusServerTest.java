@@ -1,5 +1,7 @@
 package io.foreshard.runtime;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +25,8 @@ class StatusServerTest {
 
     private static final String MAX_REQUEST_TIME = "sun.net.httpserver.maxReqTime";
 
+    private final Supervisor supervisor = new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
+ private volatile Health found = Health.FINE;
     private final AtomicBoolean ready = new AtomicBoolean();
 
     @BeforeAll
@@ -36,7 +40,7 @@ class StatusServerTest {
     }
 
     private StatusServer server() {
-        return new StatusServer("127.0.0.1", 0, "executor.port", () -> "up 1\n", ready::get);
+        return new StatusServer("127.0.0.1", 0, "executor.port", () -> "up 1\n", supervisor, () -> found.require(ready.get(), "it is starting"));
     }
 
     private static HttpResponse<String> get(StatusServer server, String path) throws IOException, InterruptedException {
@@ -64,6 +68,29 @@ class StatusServerTest {
             assertEquals(503, get(server, "/ready").statusCode());
             ready.set(true);
             assertEquals(200, get(server, "/ready").statusCode());
+        }
+    }
+
+    @Test
+    void a_doubt_is_named_and_fails_a_strict_probe() throws Exception {
+        try (StatusServer server = server()) {
+            ready.set(true);
+            assertEquals(200, get(server, "/ready?strict").statusCode());
+            found = Health.FINE.expect(false, "etcd does not answer");
+            assertEquals("degraded\netcd does not answer\n", get(server, "/ready").body());
+            assertEquals(200, get(server, "/ready").statusCode());
+            assertEquals(503, get(server, "/ready?strict").statusCode());
+        }
+    }
+
+    @Test
+    void a_dead_task_fails_the_liveness_probe() throws Exception {
+        CompletableFuture<Thread> loop = new CompletableFuture<>();
+        supervisor.startLoop("intake", () -> loop.complete(Thread.currentThread()));
+        loop.get().join();
+        try (StatusServer server = server()) {
+            assertEquals(503, get(server, "/health").statusCode());
+            assertEquals("broken\ntask intake has ended unexpectedly\n", get(server, "/health").body());
         }
     }
 
@@ -111,7 +138,7 @@ class StatusServerTest {
             int port = first.address().getPort();
             var failure = assertThrows(
                     IllegalStateException.class,
-                    () -> new StatusServer("127.0.0.1", port, "executor.port", () -> "", () -> true));
+                    () -> new StatusServer("127.0.0.1", port, "executor.port", () -> "", supervisor, () -> Health.FINE));
             assertTrue(String.valueOf(failure.getMessage()).contains(port + ": Address already in use"));
             assertTrue(String.valueOf(failure.getMessage()).endsWith("free the port or change executor.port"));
         }

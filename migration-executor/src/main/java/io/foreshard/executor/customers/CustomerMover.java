@@ -1,23 +1,23 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.executor.publish.EventSource;
+import java.util.Optional;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.WatchedKeys;
 import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
-import io.foreshard.schemas.codec.SchemaSource;
-import io.foreshard.schemas.codec.Topic;
-import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * While this executor is elected, it carries out the recorded moves of whole customers. The migrations of their items are shared among all executors. Two
- * leaders at a time would only repeat requests. It runs on a thread of its own.
+ * leaders at a time would only repeat requests. Thread-safe.
  */
-public final class CustomerMover implements Runnable {
+public final class CustomerMover implements AutoCloseable {
 
     /** Name of the election. */
     public static final String ELECTION = "customer-mover";
@@ -47,63 +47,46 @@ public final class CustomerMover implements Runnable {
     private static final int THREADS = 16;
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration IDLE = Duration.ofSeconds(1);
-    private static final Duration EVENTS_LOOKBACK = Duration.ofSeconds(5);
 
     /** The consumer of events is kept for so long after the last move, since it takes a while to start. */
     private static final Duration LINGER = Duration.ofMinutes(1);
 
     private final CustomerHomes homes;
-    private final Parts parts;
+    private final Election election;
+    private final Outbox outbox;
+    private final MigrationReporter reporter;
+    private final EventSource eventSource;
+    private final WatchedKeys<Move> records;
     private final Map<String, CustomerMove> moving = new ConcurrentHashMap<>();
     private final Set<CustomerMove> advancing = ConcurrentHashMap.newKeySet();
     private final Semaphore changed = new Semaphore(0);
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("customer-move"));
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
+    private volatile Optional<RunningTask> task = Optional.empty();
 
-    /**
-     * What it works with.
-     *
-     * @param ready whether the policies and the state of the stores are known
-     * @param kafka properties of a client
-     */
-    public record Parts(
-            Election election,
-            BooleanSupplier ready,
-            Outbox outbox,
-            MigrationReporter reporter,
-            Map<String, String> kafka,
-            SchemaSource schemas) {}
-
-    public CustomerMover(CustomerHomes homes, Parts parts) {
+    public CustomerMover(
+            CustomerHomes homes, Election election, Outbox outbox, MigrationReporter reporter, EventSource eventSource) {
         this.homes = homes;
-        this.parts = parts;
+        this.election = election;
+        this.outbox = outbox;
+        this.reporter = reporter;
+        this.eventSource = eventSource;
+        this.records = new CustomerMoveRecords(homes.etcd()).watch(this::onChange);
     }
 
-    @Override
-    public void run() {
-        try (WatchedKeys<Move> records = new CustomerMoveRecords(homes.etcd()).watch(changed::release)) {
-            while (!Thread.interrupted()) {
-                if (!records.current().values().isEmpty() && parts.ready().getAsBoolean() && isElected()) {
-                    lead(records);
-                }
-                await(IDLE);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            threads.shutdownNow();
-        }
+    /** @param ready whether the policies and the state of the stores are known */
+    public void start(Supervisor supervisor, BooleanSupplier ready) {
+        task = Optional.of(supervisor.start(Task.every(ELECTION, IDLE, () -> lead(supervisor.ticker()))
+                .when(() -> !records.current().values().isEmpty() && ready.getAsBoolean())
+                .electedBy(election)
+                .failureMeans("customers are not moved at present")));
     }
 
-    private boolean isElected() {
-        try {
-            boolean elected = parts.election().campaign();
-            outages.recovered();
-            return elected;
-        } catch (ControlPlaneException e) {
-            outages.warn("customers are not moved at present: {}", e.getMessage());
-            return false;
+    /** The task waits either between two rounds or within one. */
+    private void onChange() {
+        if (changed.availablePermits() == 0) {
+            changed.release();
         }
+        task.ifPresent(RunningTask::wake);
     }
 
     private void await(Duration atMost) throws InterruptedException {
@@ -112,17 +95,15 @@ public final class CustomerMover implements Runnable {
         }
     }
 
-    private void lead(WatchedKeys<Move> records) throws InterruptedException {
+    private void lead(Ticker ticker) throws InterruptedException {
         Events events = new Events();
-        String topic = homes.configuration().kafka().name(Topic.MIGRATION_EVENTS);
-        var subject = new TopicFollower.Subject<>(parts.kafka(), topic, MigrationEvent.class, EVENTS_LOOKBACK);
-        var follower = new TopicFollower<>(subject, parts.schemas(), events, InstantSource.system());
+        var follower = eventSource.follower(events);
         try (Resources resources = new Resources()) {
             Thread unused = resources.thread("customer-move-events", follower, follower::stop);
-            long busyAtNanos = System.nanoTime();
-            while (parts.election().term().isPresent() && System.nanoTime() - busyAtNanos < LINGER.toNanos()) {
+            long busyAtNanos = ticker.nanos();
+            while (election.term().isPresent() && ticker.nanos() - busyAtNanos < LINGER.toNanos()) {
                 Map<String, Move> recorded = records.current().values();
-                busyAtNanos = recorded.isEmpty() ? busyAtNanos : System.nanoTime();
+                busyAtNanos = recorded.isEmpty() ? busyAtNanos : ticker.nanos();
                 if (events.following) {
                     advance(recorded);
                 }
@@ -144,7 +125,7 @@ public final class CustomerMover implements Runnable {
                     .sorted(Comparator.comparing(Move::deadline))
                     .limit(MAX_MOVING - moving.size())
                     .forEach(move -> moving.put(
-                            move.customerId(), new CustomerMove(move, homes, parts.outbox(), parts.reporter())));
+                            move.customerId(), new CustomerMove(move, homes, outbox, reporter)));
         }
         for (CustomerMove move : moving.values()) {
             if (move.isDue() && advancing.add(move)) {
@@ -162,6 +143,12 @@ public final class CustomerMover implements Runnable {
         } finally {
             advancing.remove(move);
         }
+    }
+
+    @Override
+    public void close() {
+        records.close();
+        threads.shutdownNow();
     }
 
     private final class Events implements TopicHandler<MigrationEvent> {

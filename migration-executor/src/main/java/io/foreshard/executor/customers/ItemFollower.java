@@ -1,5 +1,8 @@
 package io.foreshard.executor.customers;
 
+import java.util.stream.IntStream;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -10,7 +13,6 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
 import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,9 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * of each item, and again at the end of the cooldown, which makes up for an executor that has died in between. A handover alone takes more calls to etcd
  * than a move, so the customers that are due together share them. Thread-safe; nothing blocks the caller.
  */
-public final class ItemFollower implements AutoCloseable {
+public final class ItemFollower {
 
     private static final Logger LOG = LoggerFactory.getLogger(ItemFollower.class);
 
@@ -49,27 +48,34 @@ public final class ItemFollower implements AutoCloseable {
     private final CustomerHomes homes;
     private final KeyRules keyRules;
     private final BooleanSupplier ready;
+private final Ticker ticker;
 
     /** By customer, in the order in which they are due. */
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
-    private final ScheduledExecutorService threads =
-            Executors.newScheduledThreadPool(THREADS, DaemonThreads.named("item-follower"));
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private int batchSize = 1;
 
     private record Waiting(MigrationRecord moved, long dueNanos) {}
 
     /** @param ready whether the policies are known */
-    public ItemFollower(CustomerHomes homes, KeyRules keyRules, BooleanSupplier ready) {
+    public ItemFollower(CustomerHomes homes, KeyRules keyRules, BooleanSupplier ready, Ticker ticker) {
         this.keyRules = keyRules;
         this.homes = homes;
         this.ready = ready;
-        long interval = LOOK_EVERY.toMillis();
-        for (int i = 0; i < THREADS; i++) {
-            var unused = threads.scheduleWithFixedDelay(
-                    this::lookAtDue, interval * i / THREADS, interval, TimeUnit.MILLISECONDS);
-        }
+        this.ticker = ticker;
+    }
+
+    /** Returns the tasks, which take turns so that a distant store does not delay the next batch. */
+    public List<Task> tasks() {
+        return IntStream.range(0, THREADS).mapToObj(this::task).toList();
+    }
+
+    private Task task(int index) {
+        return Task.every("item-follower-" + (index + 1), LOOK_EVERY, this::lookAtDue)
+                .after(LOOK_EVERY.multipliedBy(index).dividedBy(THREADS))
+                .when(ready)
+                .failureMeans("customers do not follow their items at present");
     }
 
     /** The migration has moved its item. */
@@ -79,24 +85,24 @@ public final class ItemFollower implements AutoCloseable {
         } else {
             waiting.merge(
                     moved.item().customerId(),
-                    new Waiting(moved, System.nanoTime() + DELAY.toNanos()),
+                    new Waiting(moved, ticker.nanos() + DELAY.toNanos()),
                     (earlier, later) -> new Waiting(moved, earlier.dueNanos()));
         }
     }
 
     private void lookAtDue() {
         for (Map<String, MigrationRecord> batch = takeDue(); !batch.isEmpty(); batch = takeDue()) {
-            long begin = System.nanoTime();
+            long begin = ticker.nanos();
             look(batch);
-            adapt(batch.size(), System.nanoTime() - begin);
+            adapt(batch.size(), ticker.nanos() - begin);
         }
     }
 
     private synchronized Map<String, MigrationRecord> takeDue() {
         Map<String, MigrationRecord> due = new HashMap<>();
-        long now = System.nanoTime();
+        long now = ticker.nanos();
         for (Map.Entry<String, Waiting> one : waiting.entrySet()) {
-            if (due.size() == batchSize || one.getValue().dueNanos() - now > 0 || threads.isShutdown()) {
+            if (due.size() == batchSize || one.getValue().dueNanos() - now > 0 || Thread.currentThread().isInterrupted()) {
                 break;
             }
             due.put(one.getKey(), one.getValue().moved());
@@ -126,8 +132,6 @@ public final class ItemFollower implements AutoCloseable {
             homes.handOverAll(following);
         } catch (StoreException | ControlPlaneException e) {
             failures.warn("a customer has not followed its items: {}", e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("a customer has not followed its items", e);
         }
     }
 
@@ -164,8 +168,5 @@ public final class ItemFollower implements AutoCloseable {
                 && !keyRules.map(key.database(), key.name().array()).local();
     }
 
-    @Override
-    public void close() {
-        threads.shutdownNow();
-    }
+
 }

@@ -1,7 +1,8 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.RunningTask;
 import io.foreshard.configuration.KafkaConfiguration;
-import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
@@ -52,7 +53,7 @@ public final class Outbox implements AutoCloseable {
     private final ReliableProducer producer;
     private final BlockingQueue<Letter> queue = new ArrayBlockingQueue<>(CAPACITY);
     private final AtomicLong failed = new AtomicLong();
-    private final Thread thread = DaemonThreads.of("outbox", this::run);
+    private final RunningTask task;
     private final LimitedLog outage = LimitedLog.oncePerOutage(LOG);
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
     private volatile boolean closing;
@@ -60,13 +61,13 @@ public final class Outbox implements AutoCloseable {
     private record Letter(ProducerRecord<byte[], byte[]> content, CompletableFuture<Void> sent) {}
 
     /** @param clientProperties bootstrap servers and security */
-    public Outbox(KafkaConfiguration kafka, Map<String, String> clientProperties) {
+    public Outbox(KafkaConfiguration kafka, Map<String, String> clientProperties, Supervisor supervisor) {
         this.kafka = kafka;
         this.producer = new ReliableProducer(
                 properties(clientProperties),
                 kafka.name(Topic.SCHEMAS),
                 List.of(kafka.name(Topic.MIGRATION_EVENTS), kafka.name(Topic.DEAD_LETTERS)));
-        thread.start();
+        this.task = supervisor.startLoop("outbox", this::run, () -> closing = true);
     }
 
     private static Map<String, Object> properties(Map<String, String> clientProperties) {
@@ -148,6 +149,7 @@ public final class Outbox implements AutoCloseable {
 
     /** Whether the producer has it, or it is given up; the producer itself takes nothing while it knows no broker. */
     private boolean isTaken(Letter letter, int attempt) {
+        Thread thread = Thread.currentThread();
         AtomicBoolean again = new AtomicBoolean();
         try {
             var unused = producer.send(letter.content(), (metadata, failure) -> {
@@ -188,13 +190,11 @@ public final class Outbox implements AutoCloseable {
     /** Sends what waits, for a moment. */
     @Override
     public void close() {
-        closing = true;
         try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
+            task.close(CLOSE_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        thread.interrupt();
         producer.close(CLOSE_TIMEOUT);
     }
 }

@@ -1,10 +1,10 @@
 package io.foreshard.executor.publish;
 
-import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMapFeed;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardMapPublisher {
 
+    /** Name of the election. */
+    public static final String ELECTION = "shard-map-publisher";
+
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapPublisher.class);
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(30);
@@ -36,45 +39,39 @@ public final class ShardMapPublisher {
     private final EtcdClient client;
     private final Election election;
     private final Outbox outbox;
+    private final Ticker ticker;
     private final RecordCodec<ShardMapChange> codec = RecordCodec.of(ShardMapChange.class);
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
 
-    public ShardMapPublisher(EtcdClient client, Election election, Outbox outbox) {
+    public ShardMapPublisher(EtcdClient client, Election election, Outbox outbox, Ticker ticker) {
         this.client = client;
         this.election = election;
         this.outbox = outbox;
+this.ticker = ticker;
     }
 
-    /** Publishes for as long as this executor is elected and no server fails. */
-    public void runRound() throws InterruptedException {
-        try {
-            if (election.campaign()) {
-                publish();
-            }
-            outages.recovered();
-        } catch (ControlPlaneException | CompletionException | TimeoutException e) {
-            if (!Thread.currentThread().isInterrupted()) {
-                outages.warn("the shard map is currently not published: {}", e.getMessage());
-            }
-        }
+    /** One round of the task lasts for as long as this executor is elected and no server fails. */
+    public Task task() {
+        return Task.every(ELECTION, Duration.ofSeconds(1), this::publish)
+                .electedBy(election)
+                .failureMeans("the shard map is currently not published");
     }
 
-    private void publish() throws InterruptedException, TimeoutException {
+    private void publish() throws InterruptedException {
         long from = ShardMapFeed.published(client);
         LOG.info("publishing the shard map from etcd revision {}", from);
         try (ShardMapFeed feed = new ShardMapFeed(client, from)) {
             long published = from;
-            long storedAt = System.nanoTime();
+            long storedAt = ticker.nanos();
             while (election.term().isPresent()) {
                 ShardMapFeed.Batch batch = feed.poll(POLL);
                 send(batch.changes());
-                boolean due = System.nanoTime() - storedAt > STORE_EVERY.toNanos();
+                boolean due = ticker.nanos() - storedAt > STORE_EVERY.toNanos();
                 if (due && batch.completeTo() > published) {
                     if (!ShardMapFeed.published(client, election, batch.completeTo())) {
                         return;
                     }
                     published = batch.completeTo();
-                    storedAt = System.nanoTime();
+                    storedAt = ticker.nanos();
                 }
             }
         }
@@ -89,11 +86,13 @@ public final class ShardMapPublisher {
     }
 
     private void send(List<io.foreshard.partitions.etcd.ShardMapChange> changes)
-            throws InterruptedException, TimeoutException {
+            throws InterruptedException {
         CompletableFuture<?>[] sent =
                 changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {
             Object unused = CompletableFuture.allOf(sent).get(SEND_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new CompletionException("Kafka did not take it within " + SEND_TIMEOUT.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             @Nullable Throwable cause = e.getCause();
             throw new CompletionException("Kafka did not take it: " + (cause == null ? e : cause).getMessage(), e);

@@ -1,5 +1,6 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.runtime.Task;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.executor.run.StoreStatus;
@@ -14,7 +15,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /** While this executor is elected, publishes the status of every partition. Thread-safe; does not block. */
-public final class StatusPublisher implements Runnable {
+public final class StatusPublisher {
 
     private final ForeshardConfiguration configuration;
     private final Stores stores;
@@ -37,11 +38,14 @@ public final class StatusPublisher implements Runnable {
         this.outbox = outbox;
     }
 
-    @Override
-    public void run() {
-        if (election.term().isPresent()) {
-            configuration.partitions().values().forEach(this::publish);
-        }
+    /** The task follows the election of the shard map's publisher, and does not campaign itself. */
+    public Task task() {
+        return Task.every("status-publisher", Stores.PROBE_EVERY, this::publishAll)
+                .when(() -> election.term().isPresent());
+    }
+
+    private void publishAll() {
+        configuration.partitions().values().forEach(this::publish);
     }
 
     private void publish(PartitionConfiguration partition) {

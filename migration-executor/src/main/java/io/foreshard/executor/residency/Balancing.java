@@ -51,21 +51,22 @@ final class Balancing {
     private final AsyncPartitionStore store;
     private final LimitedLog stuck = LimitedLog.oncePerOutage(LOG);
     private boolean awaitsOldCopies;
-    private long dueAtNanos = System.nanoTime();
+    private long dueAtNanos;
 
     Balancing(Departures.Surroundings on, PartitionConfiguration partition) {
         this.on = on;
         this.partition = partition;
+this.dueAtNanos = on.parts().ticker().nanos();
         this.store = Objects.requireNonNull(on.parts().stores().byPartition().get(partition.id()));
     }
 
     /** Takes the next round if one is due. */
     void advance() throws InterruptedException {
         StoreStatus status = on.parts().stores().status(partition.id());
-        if (!status.reachable() || status.bytes() <= partition.capacityBytes() || System.nanoTime() - dueAtNanos < 0) {
+        if (!status.reachable() || status.bytes() <= partition.capacityBytes() || on.parts().ticker().nanos() - dueAtNanos < 0) {
             return;
         }
-        dueAtNanos = System.nanoTime() + PAUSE.toNanos();
+        dueAtNanos = on.parts().ticker().nanos() + PAUSE.toNanos();
         // The old copies of the last round count in the size until they are deleted, and for a moment longer.
         boolean awaited = awaitsOldCopies;
         awaitsOldCopies = hasOldCopies();
@@ -79,7 +80,7 @@ final class Balancing {
                     "{} is over its capacity, and no other partition of {} can take one of its customers",
                     partition.id(),
                     partition.region());
-            dueAtNanos = System.nanoTime() + PAUSE_WITHOUT_ROOM.toNanos();
+            dueAtNanos = on.parts().ticker().nanos() + PAUSE_WITHOUT_ROOM.toNanos();
             return;
         }
         stuck.recovered();

@@ -1,5 +1,6 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Backoff;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -14,7 +15,6 @@ import io.foreshard.partitions.residency.RuleHandover;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,16 +35,16 @@ final class Evacuation {
     /** After a round that has moved nothing, the pause doubles. */
     private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
 
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+    private static final Backoff PAUSES = Backoff.doubling(MIN_PAUSE, Duration.ofSeconds(30));
 
     /** A round reads the whole map, and an empty partition may stay in the configuration for weeks. */
-    private static final Duration MAX_PAUSE_WHEN_EMPTY = Duration.ofHours(1);
+    private static final Backoff PAUSES_WHEN_EMPTY = Backoff.doubling(MIN_PAUSE, Duration.ofHours(1));
 
     private final Departures.Surroundings on;
     private final PartitionId partition;
     private final Evacuations evacuations;
-    private Duration pause = MIN_PAUSE;
-    private long dueAtNanos = System.nanoTime();
+    private long futileRounds;
+    private long dueAtNanos;
     private boolean isEmpty;
     private long startedNanos;
     private long leftAtStart;
@@ -53,15 +53,17 @@ final class Evacuation {
     Evacuation(Departures.Surroundings on, PartitionId partition) {
         this.on = on;
         this.partition = partition;
+this.dueAtNanos = on.parts().ticker().nanos();
         this.evacuations = new Evacuations(on.etcd());
     }
 
     /** Takes the next round if it is due. */
     void advance() throws InterruptedException {
-        if (System.nanoTime() - dueAtNanos < 0) {
+        if (on.parts().ticker().nanos() - dueAtNanos < 0) {
             return;
         }
         boolean moved = false;
+        boolean wasEmpty = isEmpty;
         isEmpty = false;
         try {
             if (new CustomerMoveRecords(on.etcd()).areSupported()) {
@@ -74,11 +76,10 @@ final class Evacuation {
         } catch (StoreException e) {
             waitFor(String.valueOf(e.getMessage()));
         }
-        pause = moved
-                ? MIN_PAUSE
-                : Collections.min(List.of(pause.multipliedBy(2), isEmpty ? MAX_PAUSE_WHEN_EMPTY : MAX_PAUSE));
+        futileRounds = moved || (isEmpty && !wasEmpty) ? 0 : futileRounds + 1;
+        Duration pause = (isEmpty ? PAUSES_WHEN_EMPTY : PAUSES).after(futileRounds + 1);
         // New customers may be waiting for a handover that has stopped halfway.
-        dueAtNanos = System.nanoTime() + (evacuations.handovers().contains(partition) ? MIN_PAUSE : pause).toNanos();
+        dueAtNanos = on.parts().ticker().nanos() + (evacuations.handovers().contains(partition) ? MIN_PAUSE : pause).toNanos();
     }
 
     private boolean isWanted() {
@@ -162,7 +163,7 @@ final class Evacuation {
     private void publish(long left, List<String> obstacles) {
         if (left > leftAtStart) {
             leftAtStart = left;
-            startedNanos = System.nanoTime();
+            startedNanos = on.parts().ticker().nanos();
         }
         Optional<Progress> published = evacuations.progress(partition);
         if (!isWanted()
@@ -173,7 +174,7 @@ final class Evacuation {
         }
         Optional<Duration> timeLeft = left == leftAtStart || left == 0
                 ? Optional.empty()
-                : Optional.of(Duration.ofNanos(System.nanoTime() - startedNanos)
+                : Optional.of(Duration.ofNanos(on.parts().ticker().nanos() - startedNanos)
                         .dividedBy(leftAtStart - left)
                         .multipliedBy(left));
         long total = Math.max(left, published.map(Progress::total).orElse(0L));

@@ -1,43 +1,40 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Glob;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.etcd.Election;
-import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the placement policies into the fence of one partition, so that it refuses the first row of a customer who is forbidden there. Every
  * executor writes each change, so that none depends on an election. Only the elected one repeats that now and then, for a fence that was installed
  * anew: an executor that has lost Kafka must not keep writing old policies. For one thread.
  */
-public final class FencePolicies implements Runnable {
+public final class FencePolicies {
 
-    /** The caller should run it at this interval. */
-    public static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration INTERVAL = Duration.ofMillis(250);
 
-    private static final Logger LOG = LoggerFactory.getLogger(FencePolicies.class);
     private static final Duration REPEAT_EVERY = Duration.ofSeconds(5);
 
     private final PartitionId partition;
     private final TableCustomers tables;
     private final AllowedHomes homes;
     private final Sources sources;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
+private final Ticker ticker;
     private Set<OperatorPolicy> writtenPolicies = Set.of();
     private Set<String> writtenGroups = Set.of();
-    private long repeatAtNanos = System.nanoTime();
+    private long repeatAtNanos;
 
     /**
      * Supplies what the executor knows.
@@ -49,16 +46,24 @@ public final class FencePolicies implements Runnable {
             Supplier<Optional<DefaultRule>> rule,
             Election election) {}
 
-    public FencePolicies(PartitionId partition, TableCustomers tables, AllowedHomes homes, Sources sources) {
+    public FencePolicies(PartitionId partition, TableCustomers tables, AllowedHomes homes, Sources sources, Ticker ticker) {
         this.partition = partition;
         this.tables = tables;
         this.homes = homes;
         this.sources = sources;
+this.ticker = ticker;
+this.repeatAtNanos = ticker.nanos();
     }
 
-    @Override
-    public void run() {
-        try {
+    /** Its pause does not grow during an outage, because a partition that is back accepts rows immediately. */
+    public Task task() {
+        return Task.every("fence-policies-" + partition, INTERVAL, this::runRound)
+                .when(() -> sources.policies().get().isPresent())
+                .backingOff(Backoff.constant(INTERVAL))
+                .failureMeans("new customers of table groups may be created where a policy forbids it");
+    }
+
+    private void runRound() {
             Set<String> groups = sources.rule()
                     .get()
                     .map(rule -> Set.copyOf(rule.tableGroups().keySet()))
@@ -67,17 +72,12 @@ public final class FencePolicies implements Runnable {
                     .get()
                     .filter(policies -> isDue(policies, groups))
                     .ifPresent(policies -> write(policies, groups));
-        } catch (StoreException e) {
-            outages.warn("new customers of table groups may be created where a policy forbids it: {}", e.getMessage());
-        } catch (RuntimeException e) {
-            LOG.error("the policies were not written to partition {}", partition, e);
-        }
     }
 
     private boolean isDue(Set<OperatorPolicy> policies, Set<String> groups) {
         return !policies.equals(writtenPolicies)
                 || !groups.equals(writtenGroups)
-                || (System.nanoTime() - repeatAtNanos >= 0
+                || (ticker.nanos() - repeatAtNanos >= 0
                         && sources.election().term().isPresent());
     }
 
@@ -95,7 +95,6 @@ public final class FencePolicies implements Runnable {
         }
         writtenPolicies = policies;
         writtenGroups = groups;
-        repeatAtNanos = System.nanoTime() + REPEAT_EVERY.toNanos();
-        outages.recovered();
+        repeatAtNanos = ticker.nanos() + REPEAT_EVERY.toNanos();
     }
 }

@@ -1,19 +1,16 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Task;
+import java.time.Duration;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
-import io.foreshard.runtime.LimitedLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** While this executor is elected, it evacuates the partitions that operators have named and relieves those that are over their capacity. For one thread; blocks. */
 public final class PartitionKeeper {
@@ -21,13 +18,11 @@ public final class PartitionKeeper {
     /** Name of the election. */
     public static final String ELECTION = "partition-keeper";
 
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionKeeper.class);
 
     private final Departures.Surroundings on;
     private final PolicyEnforcer.Policies policies;
     private final Map<PartitionId, Evacuation> evacuations = new HashMap<>();
     private final Map<PartitionId, Balancing> balancings = new HashMap<>();
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
 
     /** @param parts with the election of {@link #ELECTION} */
     public PartitionKeeper(
@@ -39,21 +34,13 @@ public final class PartitionKeeper {
         this.policies = policies;
     }
 
-    /** Takes the next step for each such partition, if this executor is elected. */
-    public void runRound() throws InterruptedException {
-        try {
-            // An executor that does not know the policies must not take the task from one that does.
-            if (policies.all().get().isPresent()
-                    && on.parts().stores().areProbed()
-                    && on.parts().election().campaign()) {
-                advance();
-            } else {
-                evacuations.clear();
-            }
-            outages.recovered();
-        } catch (ControlPlaneException | StoreException e) {
-            outages.warn("partitions are not evacuated or balanced at present: {}", e.getMessage());
-        }
+    /** Returns the task that takes the next step for each such partition. */
+    public Task task() {
+        return Task.every(ELECTION, Duration.ofSeconds(1), this::advance)
+                .when(() -> policies.all().get().isPresent() && on.parts().stores().areProbed())
+                .electedBy(on.parts().election())
+                .otherwise(evacuations::clear)
+                .failureMeans("partitions are not evacuated or balanced at present");
     }
 
     private void advance() throws InterruptedException {

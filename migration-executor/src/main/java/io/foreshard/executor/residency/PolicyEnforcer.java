@@ -1,5 +1,8 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -13,7 +16,6 @@ import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.partitions.etcd.PolicyRegister;
@@ -31,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -52,10 +53,8 @@ public final class PolicyEnforcer {
     private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
     private static final Duration LOOK_EVERY = Duration.ofMinutes(10);
 
-    /** While something is left the next look comes after this, then after twice as long, up to the last one. */
-    private static final Duration FIRST_REPEAT = Duration.ofSeconds(1);
-
-    private static final Duration LAST_REPEAT = Duration.ofMinutes(1);
+    /** While something is left, the pause doubles with each look that moves nothing. */
+    private static final Backoff REPEATS = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** Migrated after one look; the next one finds the others. */
     private static final int MAX_VIOLATIONS = 20_000;
@@ -69,7 +68,7 @@ public final class PolicyEnforcer {
     private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
     private @Nullable Set<OperatorPolicy> enforced;
     private long dueAtNanos;
-    private Duration repeat = FIRST_REPEAT;
+    private long futileLooks;
     private Map<String, Long> reportedObstacles = Map.of();
 
     /**
@@ -99,7 +98,8 @@ public final class PolicyEnforcer {
             Outbox outbox,
             ExecutorMetrics metrics,
             Map<String, String> kafka,
-            SchemaSource schemas) {
+            SchemaSource schemas,
+Ticker ticker) {
 
         /** Where items can go, by the latest probes of the stores. */
         Relocations relocations(ForeshardConfiguration configuration) {
@@ -119,24 +119,29 @@ public final class PolicyEnforcer {
         this.parts = parts;
     }
 
-    /** Looks for violations and has them migrated, if this executor is elected and a look is due. */
-    public void runRound() throws InterruptedException {
-        try {
-            Optional<Set<OperatorPolicy>> inForce = policies.all().get();
-            if (!parts.election().campaign()) {
-                enforced = null;
-                parts.metrics().violations(Map.of());
-            } else if (inForce.isPresent() && isDue(inForce.get())) {
-                enforce(inForce.get());
-            }
-            outages.recovered();
-        } catch (ControlPlaneException | CompletionException e) {
-            outages.warn("the placement policies are not enforced at present: {}", e.getMessage());
+    /** Returns the task that looks for violations and has them migrated. */
+    public Task task() {
+        return Task.every(ELECTION, Duration.ofSeconds(1), this::runRound)
+                .when(() -> policies.all().get().isPresent())
+                .electedBy(parts.election())
+                .otherwise(this::forgetFindings)
+                .failureMeans("the placement policies are not enforced at present");
+    }
+
+    private void runRound() throws InterruptedException {
+        Optional<Set<OperatorPolicy>> inForce = policies.all().get();
+        if (inForce.isPresent() && isDue(inForce.get())) {
+            enforce(inForce.get());
         }
     }
 
+    private void forgetFindings() {
+        enforced = null;
+        parts.metrics().violations(Map.of());
+    }
+
     private boolean isDue(Set<OperatorPolicy> inForce) {
-        return !inForce.equals(enforced) || System.nanoTime() - dueAtNanos >= 0;
+        return !inForce.equals(enforced) || parts.ticker().nanos() - dueAtNanos >= 0;
     }
 
     private void enforce(Set<OperatorPolicy> inForce) throws InterruptedException {
@@ -145,21 +150,20 @@ public final class PolicyEnforcer {
             return;
         }
         if (!inForce.equals(enforced)) {
-            repeat = FIRST_REPEAT;
+            futileLooks = 0;
             parts.register().addMissing(inForce.stream().map(OperatorPolicy::id).collect(Collectors.toSet()));
         }
         enforced = inForce;
         report(inForce, found);
         if (found.isClean()) {
-            repeat = FIRST_REPEAT;
-            dueAtNanos = System.nanoTime() + LOOK_EVERY.toNanos();
+            futileLooks = 0;
+            dueAtNanos = parts.ticker().nanos() + LOOK_EVERY.toNanos();
             return;
         }
         boolean deleted = deleteOldCopies(found.violations());
         boolean moved = migrate(inForce, found.violations()) || deleted;
-        repeat = moved ? FIRST_REPEAT : repeat.multipliedBy(2);
-        repeat = repeat.compareTo(LAST_REPEAT) > 0 ? LAST_REPEAT : repeat;
-        dueAtNanos = System.nanoTime() + repeat.toNanos();
+        futileLooks = moved ? 0 : futileLooks + 1;
+        dueAtNanos = parts.ticker().nanos() + REPEATS.after(futileLooks + 1).toNanos();
     }
 
     private Findings look(Set<OperatorPolicy> inForce) {

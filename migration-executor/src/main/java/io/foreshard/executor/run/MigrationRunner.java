@@ -72,7 +72,7 @@ public final class MigrationRunner implements AutoCloseable {
     private final Limits limits;
     private final Conflicts conflicts;
     private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(2, DaemonThreads.named("executor-timer"));
+            DaemonThreads.timer(2, DaemonThreads.named("executor-timer"));
     private final RunnerContext context;
 
     public MigrationRunner(

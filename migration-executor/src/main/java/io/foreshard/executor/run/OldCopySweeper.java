@@ -1,23 +1,21 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import com.google.common.collect.Lists;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.ParkedRecord;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.ParkedRecords;
-import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resumes parked migrations, which then delete their old copies. While this executor is elected, it does so for all whose cooldown is over. The election only
@@ -45,20 +43,22 @@ public final class OldCopySweeper {
     private final MigrationRunner runner;
     private final Election election;
     private final Partitions partitions;
+    private final Ticker ticker;
     private final Map<PartitionId, List<RunningMigration>> deletions = new HashMap<>();
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LoggerFactory.getLogger(OldCopySweeper.class));
     private volatile long parked;
     private long countedAtChange;
-    private long countDueNanos = System.nanoTime();
+    private long countDueNanos;
 
     /** @param evacuating whether a partition is being emptied, so that its old copies have no cooldown */
     public record Partitions(Topology topology, Stores stores, Predicate<PartitionId> evacuating) {}
 
-    public OldCopySweeper(ControlPlane plane, MigrationRunner runner, Election election, Partitions partitions) {
+    public OldCopySweeper(ControlPlane plane, MigrationRunner runner, Election election, Partitions partitions, Ticker ticker) {
         this.plane = plane;
         this.runner = runner;
         this.election = election;
         this.partitions = partitions;
+this.ticker = ticker;
+this.countDueNanos = ticker.nanos();
     }
 
     /** Returns how many migrations were parked a few seconds ago, or 0 unless this executor is elected. */
@@ -66,21 +66,23 @@ public final class OldCopySweeper {
         return parked;
     }
 
-    /** Resumes all migrations that are due, if this executor is elected. For one thread. */
-    public void runRound() throws InterruptedException {
-        try {
-            if (election.campaign()) {
-                while (election.term().isPresent() && sweep()) {
-                    TimeUnit.NANOSECONDS.sleep(BUSY_PAUSE.toNanos());
-                }
-            } else {
-                parked = 0;
-                countedAtChange = 0;
-            }
-            outages.recovered();
-        } catch (ControlPlaneException | CompletionException e) {
-            outages.warn("old copies are not deleted at present: {}", e.getMessage());
+    /** Returns the task that resumes all migrations that are due. */
+    public Task task() {
+        return Task.every(ELECTION, Duration.ofSeconds(1), this::runRound)
+                .electedBy(election)
+                .otherwise(this::forgetCount)
+                .failureMeans("old copies are not deleted at present");
+    }
+
+    private void runRound() throws InterruptedException {
+        while (election.term().isPresent() && sweep()) {
+            TimeUnit.NANOSECONDS.sleep(BUSY_PAUSE.toNanos());
         }
+    }
+
+    private void forgetCount() {
+        parked = 0;
+        countedAtChange = 0;
     }
 
     /** Returns whether more is due, and can be resumed soon. */
@@ -181,7 +183,7 @@ public final class OldCopySweeper {
 
     /** Counting costs etcd more the more there are, so an idle deployment does not count. */
     private void count() {
-        if (System.nanoTime() - countDueNanos < 0) {
+        if (ticker.nanos() - countDueNanos < 0) {
             return;
         }
         long change = plane.parked().lastChange();
@@ -189,6 +191,6 @@ public final class OldCopySweeper {
             parked = plane.parked().count();
             countedAtChange = change;
         }
-        countDueNanos = System.nanoTime() + COUNT_EVERY.toNanos();
+        countDueNanos = ticker.nanos() + COUNT_EVERY.toNanos();
     }
 }

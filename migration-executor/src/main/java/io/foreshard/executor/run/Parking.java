@@ -2,16 +2,12 @@ package io.foreshard.executor.run;
 
 import com.google.common.collect.Lists;
 import io.foreshard.core.migration.ParkedRecord;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.ParkedRecords;
-import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parks the migrations of this executor that only wait for the end of their cooldown, so that they cost it nothing however many there are. The
@@ -25,7 +21,6 @@ public final class Parking {
     private final ControlPlane plane;
     private final MigrationRunner runner;
     private final BooleanSupplier supported;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LoggerFactory.getLogger(Parking.class));
 
     /** @param supported asks etcd whether all running executors know of parked records */
     public Parking(ControlPlane plane, MigrationRunner runner, BooleanSupplier supported) {
@@ -39,13 +34,8 @@ public final class Parking {
         Instant coolingAfter = runner.cooledIfSince().plus(MIN_WAIT);
         List<RunningMigration> waiting =
                 runner.held().stream().filter(own -> own.mayPark(coolingAfter)).toList();
-        try {
-            if (!waiting.isEmpty() && supported.getAsBoolean()) {
-                Lists.partition(waiting, ParkedRecords.MAX_BATCH).forEach(batch -> park(batch, coolingAfter));
-            }
-            outages.recovered();
-        } catch (ControlPlaneException | CompletionException e) {
-            outages.warn("migrations in cooldown are not parked at present: {}", e.getMessage());
+        if (!waiting.isEmpty() && supported.getAsBoolean()) {
+            Lists.partition(waiting, ParkedRecords.MAX_BATCH).forEach(batch -> park(batch, coolingAfter));
         }
     }
 

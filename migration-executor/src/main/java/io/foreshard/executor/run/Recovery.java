@@ -1,14 +1,15 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Task;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,8 +21,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -48,24 +47,24 @@ public final class Recovery implements AutoCloseable {
     private final MigrationRunner runner;
     private final String executor;
     private final BooleanSupplier policiesAreKnown;
-    private final ScheduledExecutorService thread;
+    private final Ticker ticker;
     private final ExecutorService takeoverThreads =
             Executors.newFixedThreadPool(TAKEOVERS, DaemonThreads.named("executor-takeover"));
     private final AtomicBoolean inDoubt = new AtomicBoolean(true);
-    private long listedAtNanos = System.nanoTime();
-    private long pausedUntilNanos = System.nanoTime();
+    private long listedAtNanos;
+    private long pausedUntilNanos;
 
     /** This many records stay without a lock whatever this executor does, so they are no reason for another listing. */
     private long abandoned;
 
     private volatile int unreadable;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
 
     /**
      * @param executor the name under which this process holds locks
      * @param policiesAreKnown while this is false, a migration before its freeze is not taken over, because a policy may forbid its target
      */
-    public Recovery(ControlPlane plane, MigrationRunner runner, String executor, BooleanSupplier policiesAreKnown) {
+    public Recovery(ControlPlane plane, MigrationRunner runner, String executor, BooleanSupplier policiesAreKnown, Ticker ticker) {
+this.ticker = ticker;
         this.plane = plane;
         this.runner = runner;
         this.executor = executor;
@@ -81,8 +80,13 @@ public final class Recovery implements AutoCloseable {
                 inDoubt.set(true);
             }
         });
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("executor-recovery"));
-        var unused = thread.scheduleWithFixedDelay(this::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the task that looks for them. Its pause does not grow during an outage, because frozen items wait for it. */
+    public Task task() {
+        return Task.every("recovery", LOOK_EVERY, this::look)
+                .backingOff(Backoff.constant(LOOK_EVERY))
+                .failureMeans("orphaned migrations cannot be looked for");
     }
 
     /** Lists the records at the next look, because the locks of an executor end together with its membership. */
@@ -93,23 +97,19 @@ public final class Recovery implements AutoCloseable {
     private void look() {
         try {
             if (inDoubt.getAndSet(false)) {
-                pausedUntilNanos = System.nanoTime();
+                pausedUntilNanos = ticker.nanos();
                 list();
-            } else if (System.nanoTime() - pausedUntilNanos >= 0) {
+            } else if (ticker.nanos() - pausedUntilNanos >= 0) {
                 check();
             }
-            outages.recovered();
-        } catch (ControlPlaneException e) {
-            inDoubt.set(true);
-            outages.warn("orphaned migrations cannot be looked for: {}", e.getMessage());
         } catch (RuntimeException e) {
             inDoubt.set(true);
-            LOG.error("the search for orphaned migrations failed", e);
+            throw e;
         }
     }
 
     private void check() {
-        long begin = System.nanoTime();
+        long begin = ticker.nanos();
         if (plane.records().unlocked() != abandoned) {
             list();
             return;
@@ -117,7 +117,7 @@ public final class Recovery implements AutoCloseable {
         if (begin - listedAtNanos >= LIST_EVERY.toNanos()) {
             list();
         }
-        long end = System.nanoTime();
+        long end = ticker.nanos();
         pausedUntilNanos = end + pauseAfter(Duration.ofNanos(end - begin)).toNanos();
     }
 
@@ -137,7 +137,7 @@ public final class Recovery implements AutoCloseable {
         dropReplaced(all);
         abandoned = abandoned(all, holders);
         takeOver(orphans(all, holders));
-        listedAtNanos = System.nanoTime();
+        listedAtNanos = ticker.nanos();
     }
 
     /** Takes several migrations over at a time, because each waits for etcd twice, and some items refuse writes meanwhile. */
@@ -153,6 +153,9 @@ public final class Recovery implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+throw error;
+}
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
     }
@@ -213,7 +216,6 @@ public final class Recovery implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
         takeoverThreads.shutdownNow();
     }
 }

@@ -1,5 +1,6 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.runtime.Backoff;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
@@ -15,12 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class Retries {
 
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = Backoff.doubling(FIRST_BACKOFF, Duration.ofSeconds(5));
 
     /** A refused deletion needs an operator, and each try may be expensive for the store. */
-    private static final Duration MAX_BACKOFF_OF_REFUSED_DELETION = Duration.ofMinutes(1);
+    private static final Backoff BACKOFF_OF_REFUSED_DELETION = Backoff.doubling(FIRST_BACKOFF, Duration.ofMinutes(1));
 
-    private static final int MAX_DOUBLINGS = 16;
 
     /** A transient failure counts as an obstacle once it has happened this often in a row. */
     private static final int FAILURES_OF_AN_OBSTACLE = 5;
@@ -118,11 +118,7 @@ final class Retries {
     Duration backoff(Migration at) {
         boolean failing = at.phase() == failingPhase;
         int tries = failing ? Math.max(failures, at.attempt()) : at.attempt();
-        if (tries == 0) {
-            return Duration.ZERO;
-        }
-        Duration max = failing && lasting && deletes(at.phase()) ? MAX_BACKOFF_OF_REFUSED_DELETION : MAX_BACKOFF;
-        Duration doubled = FIRST_BACKOFF.multipliedBy(1L << Math.min(tries - 1, MAX_DOUBLINGS));
-        return doubled.compareTo(max) > 0 ? max : doubled;
+        Backoff pauses = failing && lasting && deletes(at.phase()) ? BACKOFF_OF_REFUSED_DELETION : BACKOFF;
+        return pauses.after(tries);
     }
 }

@@ -1,10 +1,9 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.runtime.LimitedLog;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -14,17 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initializes one store as soon as it can be reached, again when the rule changes, and probes it. {@link #run} belongs to
- * one thread; the rest is thread-safe.
+ * Initializes one store as soon as it can be reached, again when the rule changes, and probes it. Its status can be read
+ * by any thread.
  */
-final class StoreKeeper implements Runnable {
+final class StoreKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreKeeper.class);
 
     private final AsyncPartitionStore store;
     private final Supplier<Optional<DefaultRule>> rule;
     private final InstantSource clock;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
     private volatile boolean tried;
     private volatile long initializedFor;
     private volatile StoreStatus status;
@@ -49,20 +47,21 @@ final class StoreKeeper implements Runnable {
         return status;
     }
 
-    @Override
-    public void run() {
+    Task task() {
+        return Task.every("partition-" + store.id(), Stores.PROBE_EVERY, this::runRound)
+                .when(() -> rule.get().isPresent())
+                .failureMeans("partition '" + store.id() + "' cannot be probed");
+    }
+
+    private void runRound() {
         try {
             rule.get().ifPresent(this::initialize);
-            if (initializedFor > 0) {
-                probe();
-                tried = true;
-            }
-        } catch (StoreException e) {
-            status = new StoreStatus(store.id(), false, status.items(), status.bytes(), 0, clock.instant());
-            outages.warn("{}; retrying", e.getMessage());
-            tried = true;
+            probe();
         } catch (RuntimeException e) {
-            LOG.error("probe of partition {} failed", store.id(), e);
+            status = new StoreStatus(store.id(), false, status.items(), status.bytes(), 0, clock.instant());
+            throw e;
+        } finally {
+            tried = true;
         }
     }
 
@@ -80,9 +79,6 @@ final class StoreKeeper implements Runnable {
         PartitionStore.Size size = store.size();
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start);
         store.standbys().notePosition();
-        if (outages.recovered()) {
-            LOG.info("partition {} answers again", store.id());
-        }
         status = new StoreStatus(store.id(), true, size.items(), size.bytes(), micros, at);
     }
 }

@@ -1,41 +1,41 @@
 package io.foreshard.executor.run;
 
+import java.util.List;
+import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The stores of all partitions, each kept by a thread of its own so that one that hangs holds up no other. Thread-safe. */
+/** The stores of all partitions, each kept by a task of its own so that one that hangs holds up no other. Thread-safe. */
 public final class Stores implements AutoCloseable {
 
     /** How often each store is probed, and its status published. */
     public static final Duration PROBE_EVERY = Duration.ofSeconds(2);
 
     private final Map<PartitionId, StoreKeeper> keepers = new TreeMap<>();
-    private final ScheduledExecutorService threads;
 
     /**
      * @param rule the default rule as far as it is known
      */
     public Stores(Collection<AsyncPartitionStore> stores, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
-        threads = Executors.newScheduledThreadPool(Math.max(1, stores.size()), DaemonThreads.named("store-keeper"));
         for (AsyncPartitionStore store : stores) {
             StoreKeeper keeper = new StoreKeeper(store, rule, clock);
             keepers.put(store.id(), keeper);
-            var unused = threads.scheduleWithFixedDelay(keeper, 0, PROBE_EVERY.toMillis(), TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Returns the tasks that initialize and probe the stores. */
+    public List<Task> tasks() {
+        return keepers.values().stream().map(StoreKeeper::task).toList();
     }
 
     /** Whether every store has been probed, with whatever result. */
@@ -58,7 +58,6 @@ public final class Stores implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
         keepers.values().forEach(keeper -> keeper.store().close());
     }
 }

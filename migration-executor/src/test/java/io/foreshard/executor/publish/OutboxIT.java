@@ -1,5 +1,8 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.runtime.Ticker;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,7 +39,7 @@ class OutboxIT {
         try (KafkaServer kafka = KafkaServer.start(folder)) {
             create(kafka);
             Map<String, String> client = Map.of("bootstrap.servers", kafka.bootstrapServers());
-            try (Outbox outbox = new Outbox(topicsWithoutPrefix(), client)) {
+            try (Outbox outbox = new Outbox(topicsWithoutPrefix(), client, supervisor())) {
                 CompletableFuture<Void> lost = outbox.send(Topic.SHARD_MAP, RECORD, RECORD);
                 CompletableFuture<Void> behind = outbox.send(Topic.MIGRATION_EVENTS, RECORD, RECORD);
                 behind.get(60, TimeUnit.SECONDS);
@@ -51,7 +54,7 @@ class OutboxIT {
         try (KafkaServer kafka = KafkaServer.start(folder, KafkaOptions.single().withLogin())) {
             create(kafka);
             Map<String, String> client = kafka.loginProperties("executor", "secret");
-            try (Outbox outbox = new Outbox(topicsWithoutPrefix(), client)) {
+            try (Outbox outbox = new Outbox(topicsWithoutPrefix(), client, supervisor())) {
                 CompletableFuture<Void> event = outbox.send(Topic.MIGRATION_EVENTS, RECORD, RECORD);
                 assertThrows(TimeoutException.class, () -> event.get(3, TimeUnit.SECONDS));
                 kafka.putUser("executor", "secret");
@@ -95,4 +98,8 @@ class OutboxIT {
                 null,
                 Map.of());
     }
+
+    private static Supervisor supervisor() {
+ return new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
+}
 }

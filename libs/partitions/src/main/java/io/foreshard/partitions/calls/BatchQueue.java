@@ -1,5 +1,6 @@
 package io.foreshard.partitions.calls;
 
+import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
@@ -190,6 +191,9 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             }
         } catch (RuntimeException | Error e) {
             batch.forEach(call -> call.answer().completeExceptionally(e));
+            if (e instanceof Error error) {
+ UncaughtErrors.report(error);
+}
         }
     }
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.etcd;
 
+import io.foreshard.runtime.Leadership;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
@@ -9,10 +10,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One leader among the processes that campaign under a name: the one that creates the key under its lease. Polled: call
- * {@link #campaign} every second or so, and ask {@link #term} before each batch of work. Thread-safe; calls block.
+ * One leader among the processes that campaign under a name: the one that creates the key under its lease. The supervisor
+ * calls {@link #campaign} every second, and the task asks {@link #term} before each batch of work. Thread-safe; calls block.
  */
-public final class Election {
+public final class Election implements Leadership {
 
     private final EtcdClient client;
     private final SessionLease lease;
@@ -20,6 +21,7 @@ public final class Election {
     private final String candidate;
 
     private volatile Term won = Term.NONE;
+    private volatile long campaignedUnderLease;
 
     /**
      * @param leaseId under which it was won
@@ -41,11 +43,13 @@ public final class Election {
     }
 
     /** Leads from now on if nobody else does; answers whether this process leads. */
+    @Override
     public boolean campaign() {
         OptionalLong leaseId = lease.id();
         if (leaseId.isEmpty()) {
             return false;
         }
+        campaignedUnderLease = leaseId.getAsLong();
         TxnResponse answer = client.await(client.transact(
                 "campaign for " + key,
                 List.of(Ops.unchanged(key, 0)),
@@ -62,6 +66,7 @@ public final class Election {
     }
 
     /** The number of this process's term while it leads, by its own belief in the lease. */
+    @Override
     public OptionalLong term() {
         Term term = won;
         OptionalLong leaseId = lease.id();
@@ -74,13 +79,15 @@ public final class Election {
         return client.find(key).map(stored -> Json.text(stored, "leader"));
     }
 
-    /** Lets somebody else lead. */
+    /** It looks the key up, because a campaign or a resignation without an answer may have left one that this process does not know of. */
+    @Override
     public void resign() {
-        Term term = won;
         won = Term.NONE;
-        if (term.number() != 0) {
-            client.change("resign from " + key, List.of(holds(term)), Ops.delete(key));
-        }
+        long leaseId = campaignedUnderLease;
+        client.find(key)
+                .filter(stored -> leaseId != 0 && stored.getLease() == leaseId)
+                .map(stored -> new Term(leaseId, stored.getCreateRevision()))
+                .ifPresent(term -> client.change("resign from " + key, List.of(holds(term)), Ops.delete(key)));
     }
 
     /** True in a transaction only while this term lasts. */

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -71,7 +70,7 @@ public final class EtcdClient implements AutoCloseable {
         this.failures = new EtcdFailures(
                 options.endpoints().stream().map(Object::toString).collect(Collectors.joining(",")));
         AtomicInteger threads = new AtomicInteger();
-        this.executor = Executors.newScheduledThreadPool(
+        this.executor = DaemonThreads.timer(
                 THREADS, task -> DaemonThreads.of(THREAD_NAME + threads.incrementAndGet(), task));
         this.channel = new EtcdChannel(options);
     }

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.etcd;
 
+import io.foreshard.runtime.Backoff;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
@@ -22,8 +23,7 @@ final class PrefixWatch implements AutoCloseable {
     /** Half of this is longer than the time between two of etcd's progress reports, so a healthy watch is never taken to have stopped. */
     static final Duration SILENCE = Duration.ofMinutes(50);
 
-    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
-    private static final Duration MAX_DELAY = Duration.ofSeconds(3);
+    private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(3));
 
     private final EtcdClient client;
     private final String prefix;
@@ -178,8 +178,7 @@ final class PrefixWatch implements AutoCloseable {
             closed = true;
             return;
         }
-        long delay = FIRST_DELAY.toMillis() << Math.min(failures++, 10);
-        later(jittered(Duration.ofMillis(Math.min(delay, MAX_DELAY.toMillis()))), () -> listIfCurrent(next));
+        later(jittered(RETRIES.after(++failures)), () -> listIfCurrent(next));
     }
 
     private synchronized void listIfCurrent(long expected) {

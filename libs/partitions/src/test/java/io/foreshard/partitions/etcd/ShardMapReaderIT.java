@@ -257,6 +257,7 @@ class ShardMapReaderIT {
             assertTrue(election.campaign());
             assertTrue(election.campaign());
             assertFalse(other.campaign());
+            other.resign();
             assertEquals(Optional.of("one"), other.leader());
             assertTrue(ShardMapFeed.published(client, election, 7));
             assertFalse(ShardMapFeed.published(otherClient, other, 99));
