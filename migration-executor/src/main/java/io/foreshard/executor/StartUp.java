@@ -1,5 +1,7 @@
 package io.foreshard.executor;
 
+import io.foreshard.executor.residency.DemandedMigrations;
+import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.RunningTask;
@@ -226,34 +228,27 @@ final class StartUp {
         };
         supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply).backingOff(Backoff.constant(COMPLY_EVERY))
                 .failureMeans("migrations are not parked or checked against the policies at present"));
-        var uses = elected(PolicyEnforcer.ELECTION, schemas);
-        var sources = new FencePolicies.Sources(() -> allPolicies, () -> parts.rule, uses.election());
+        Election enforcing = election(PolicyEnforcer.ELECTION);
+        var sources = new FencePolicies.Sources(() -> allPolicies, () -> parts.rule, enforcing);
         parts.stores
                 .byPartition()
                 .forEach((id, store) -> store.tables()
                         .map(tables -> new FencePolicies(id, tables, homes, sources, supervisor.ticker()).task()).ifPresent(supervisor::start));
         var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
-        supervisor.start(
-                new PolicyEnforcer(parts.configuration, inForce, uses, parts.sweeper).task());
-        var keeper = new PartitionKeeper(
-                parts.configuration, parts.etcd, inForce, elected(PartitionKeeper.ELECTION, schemas));
-        supervisor.start(keeper.task());
+        var destinations = new Destinations(parts.configuration, parts.stores, () -> parts.controls, inForce);
+        relocate(destinations, enforcing, schemas);
     }
 
-    /** What a task needs that demands migrations while this executor is elected for it. */
-    private PolicyEnforcer.Parts elected(String election, SchemaDirectory schemas) {
-        return new PolicyEnforcer.Parts(
-                election(election),
-                parts.plane.map(),
-                new PolicyRegister(parts.etcd),
-                parts.stores,
-                parts.limits,
-                () -> parts.controls,
-                () -> parts.executors,
-                parts.outbox,
-                parts.metrics,
-                parts.kafka,
-schemas, supervisor.ticker());
+    /** Starts the elected tasks that demand migrations. */
+    private void relocate(Destinations destinations, Election enforcing, SchemaDirectory schemas) {
+        var events = new EventSource(parts.configuration.kafka(), parts.region, schemas);
+        Supplier<DemandedMigrations> demands = () -> new DemandedMigrations(
+                parts.plane.map(), parts.outbox, () -> parts.limits.migrations() * parts.executors, events, parts.configuration.timeScale());
+        var enforcer = new PolicyEnforcer(
+                destinations, demands, parts.sweeper, new PolicyRegister(parts.etcd), parts.metrics, enforcing, supervisor.ticker());
+        supervisor.start(enforcer.task());
+        var keeper = new PartitionKeeper(destinations, parts.etcd, demands, election(PartitionKeeper.ELECTION), supervisor.ticker());
+        supervisor.start(keeper.task());
     }
 
     private void moveCustomers(PoliciesInForce policies, SchemaDirectory schemas, BooleanSupplier ready) {

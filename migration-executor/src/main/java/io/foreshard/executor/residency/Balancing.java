@@ -1,5 +1,10 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Ticker;
+import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.partitions.etcd.EtcdClient;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -46,31 +51,39 @@ final class Balancing {
 
     private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofMinutes(2);
 
-    private final Departures.Surroundings on;
+    private final Destinations destinations;
+    private final EtcdClient etcd;
+    private final Supplier<DemandedMigrations> migrations;
+    private final BooleanSupplier elected;
+    private final Ticker ticker;
     private final PartitionConfiguration partition;
     private final AsyncPartitionStore store;
     private final LimitedLog stuck = LimitedLog.oncePerOutage(LOG);
     private boolean awaitsOldCopies;
     private long dueAtNanos;
 
-    Balancing(Departures.Surroundings on, PartitionConfiguration partition) {
-        this.on = on;
+    Balancing(Destinations destinations, EtcdClient etcd, Supplier<DemandedMigrations> migrations, BooleanSupplier elected, Ticker ticker, PartitionConfiguration partition) {
+        this.destinations = destinations;
+this.etcd = etcd;
+this.migrations = migrations;
+this.elected = elected;
+this.ticker = ticker;
         this.partition = partition;
-this.dueAtNanos = on.parts().ticker().nanos();
-        this.store = Objects.requireNonNull(on.parts().stores().byPartition().get(partition.id()));
+this.dueAtNanos = ticker.nanos();
+        this.store = Objects.requireNonNull(destinations.stores().byPartition().get(partition.id()));
     }
 
     /** Takes the next round if one is due. */
     void advance() throws InterruptedException {
-        StoreStatus status = on.parts().stores().status(partition.id());
-        if (!status.reachable() || status.bytes() <= partition.capacityBytes() || on.parts().ticker().nanos() - dueAtNanos < 0) {
+        StoreStatus status = destinations.stores().status(partition.id());
+        if (!status.reachable() || status.bytes() <= partition.capacityBytes() || ticker.nanos() - dueAtNanos < 0) {
             return;
         }
-        dueAtNanos = on.parts().ticker().nanos() + PAUSE.toNanos();
+        dueAtNanos = ticker.nanos() + PAUSE.toNanos();
         // The old copies of the last round count in the size until they are deleted, and for a moment longer.
         boolean awaited = awaitsOldCopies;
         awaitsOldCopies = hasOldCopies();
-        if (awaited || awaitsOldCopies || !new CustomerMoveRecords(on.etcd()).areSupported()) {
+        if (awaited || awaitsOldCopies || !new CustomerMoveRecords(etcd).areSupported()) {
             return;
         }
         long excess = status.bytes() - usable(partition);
@@ -80,7 +93,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
                     "{} is over its capacity, and no other partition of {} can take one of its customers",
                     partition.id(),
                     partition.region());
-            dueAtNanos = on.parts().ticker().nanos() + PAUSE_WITHOUT_ROOM.toNanos();
+            dueAtNanos = ticker.nanos() + PAUSE_WITHOUT_ROOM.toNanos();
             return;
         }
         stuck.recovered();
@@ -89,18 +102,18 @@ this.dueAtNanos = on.parts().ticker().nanos();
     }
 
     private long usable(PartitionConfiguration one) {
-        return (long) (one.capacityBytes() * on.configuration().planner().capacityHeadroom());
+        return (long) (one.capacityBytes() * destinations.configuration().planner().capacityHeadroom());
     }
 
     private boolean hasOldCopies() {
         // A record that is resumed between the first two reads is found by a second look at the active ones.
         return hasActiveMoves()
-                || new ParkedRecords(on.etcd()).anyFrom(partition.id(), id -> id.startsWith(ID_PREFIX))
+                || new ParkedRecords(etcd).anyFrom(partition.id(), id -> id.startsWith(ID_PREFIX))
                 || hasActiveMoves();
     }
 
     private boolean hasActiveMoves() {
-        return new MigrationRecords(on.etcd())
+        return new MigrationRecords(etcd)
                 .list().records().stream()
                         .map(StoredRecord::record)
                         .anyMatch(record -> record.migrationId().startsWith(ID_PREFIX)
@@ -121,7 +134,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
                     .map(listed -> listed.item().customerId())
                     .distinct()
                     .toList()) {
-                if (left <= 0 || chosen.size() == MAX_CUSTOMERS_PER_ROUND || !on.isElected() || !hasRoom(arriving)) {
+                if (left <= 0 || chosen.size() == MAX_CUSTOMERS_PER_ROUND || !elected.getAsBoolean() || !hasRoom(arriving)) {
                     return plan;
                 }
                 Map<ItemId, Long> sizes = chosen.contains(customer) ? Map.of() : movable(customer);
@@ -160,7 +173,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
         }
         Set<String> groups = store.tables().isEmpty()
                 ? Set.of()
-                : on.parts().map().rule().orElseThrow().tableGroups().keySet();
+                : new ShardMap(etcd).rule().orElseThrow().tableGroups().keySet();
         for (String group : groups) {
             ItemId rows = new ItemId(customer, group);
             PartitionStore.Held held = store.inspect(rows);
@@ -170,10 +183,9 @@ this.dueAtNanos = on.parts().ticker().nanos();
                                 rows, copy.value().map(ItemValue::size).orElse(0L)));
             }
         }
-        boolean stays = on.configuration().controlGroup().contains(customer)
+        boolean stays = destinations.configuration().controlGroup().contains(customer)
                 || sizes.keySet().stream()
-                        .anyMatch(item -> on.policyOf()
-                                .apply(item)
+                        .anyMatch(item -> destinations.policyOf(item)
                                 .filter(OperatorPolicy::excluded)
                                 .isPresent());
         return stays ? Map.of() : sizes;
@@ -185,16 +197,16 @@ this.dueAtNanos = on.parts().ticker().nanos();
 
     /** The emptiest partition of the region that accepts all of these items, and would still accept others once they have arrived. */
     private Optional<PartitionId> target(Set<ItemId> items, long bytes, Map<PartitionId, Long> arriving) {
-        Relocations now = on.relocations();
+        Relocations now = destinations.relocations();
         Relocations afterwards = new Relocations(now.configuration(), now.controls(), id -> {
             Relocations.Space space = now.spaceIn().apply(id);
             return new Relocations.Space(space.reachable(), space.bytes() + arriving.getOrDefault(id, 0L) + bytes);
         });
-        List<PartitionId> able = on.configuration().toTopology().partitionsIn(partition.region()).stream()
+        List<PartitionId> able = destinations.configuration().toTopology().partitionsIn(partition.region()).stream()
                 .filter(other -> !other.equals(partition.id()))
                 .filter(other -> items.stream()
                         .allMatch(item ->
-                                afterwards.accepts(other, item, on.policyOf().apply(item))))
+                                afterwards.accepts(other, item, destinations.policyOf(item))))
                 .toList();
         return afterwards.emptiest(able, new ItemId("any", ItemId.WHOLE_CUSTOMER), Optional.empty());
     }
@@ -209,7 +221,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
                 partition.region());
         var demand = new DemandedMigrations.Demand(
                 ID_PREFIX, RequestTrigger.OPERATOR, partition.id() + " is over its capacity");
-        try (Departures departures = new Departures(on, partition.id(), demand, on::isElected)) {
+        try (Departures departures = new Departures(destinations, etcd, migrations.get(), partition.id(), demand, elected)) {
             departures.move(customers, item -> Optional.ofNullable(plan.get(item)), () -> {});
             List<String> obstacles = departures.obstacles(1);
             if (!obstacles.isEmpty()) {

@@ -1,6 +1,9 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.executor.publish.EventSource;
+import io.foreshard.executor.publish.Outbox;
+import java.util.function.IntSupplier;
+import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -35,7 +38,7 @@ import java.util.function.BooleanSupplier;
  * The migrations that an executor itself demands: requests them on the topic that all executors share, and counts them as under way until an event says how they
  * went. Thread-safe; only the methods that wait block.
  */
-final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoCloseable {
+public final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
@@ -49,10 +52,11 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
     private static final double SHARE = 0.25;
 
     private static final Duration EVENTS_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration EVENTS_LOOKBACK = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 20;
 
-    private final PolicyEnforcer.Parts parts;
+    private final ShardMap map;
+    private final Outbox outbox;
+    private final IntSupplier capacity;
     private final TopicFollower<MigrationEvent> events;
     private final Thread follower;
     private final TimeScale timeScale;
@@ -72,16 +76,17 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
      */
     record Demand(String idPrefix, RequestTrigger trigger, String reason) {}
 
-    /** Begins to follow the events. */
-    DemandedMigrations(ForeshardConfiguration configuration, PolicyEnforcer.Parts parts) {
-        this.parts = parts;
-        this.timeScale = configuration.timeScale();
-        var subject = new TopicFollower.Subject<>(
-                parts.kafka(),
-                configuration.kafka().name(Topic.MIGRATION_EVENTS),
-                MigrationEvent.class,
-                EVENTS_LOOKBACK);
-        this.events = new TopicFollower<>(subject, parts.schemas(), this, clock);
+    /**
+     * Begins to follow the events.
+     *
+     * @param capacity how many migrations all executors together work on at a time
+     */
+    public DemandedMigrations(ShardMap map, Outbox outbox, IntSupplier capacity, EventSource eventSource, TimeScale timeScale) {
+this.map = map;
+this.outbox = outbox;
+this.capacity = capacity;
+this.timeScale = timeScale;
+this.events = eventSource.follower(this);
         this.follower = DaemonThreads.start("demanded-events", events);
     }
 
@@ -94,7 +99,7 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
     boolean awaitRoom(BooleanSupplier continues) throws InterruptedException {
         return await(
                 Math.max(1, (int)
-                        (SHARE * parts.limits().migrations() * parts.executors().getAsInt())),
+                        (SHARE * capacity.getAsInt())),
                 continues);
     }
 
@@ -142,14 +147,14 @@ final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoClos
 
     private void send(String id, ItemId item, PartitionId source, PartitionId target, Demand demand) {
         try {
-            Home home = parts.map().locate(item).home();
+            Home home = map.locate(item).home();
             if (!home.partition().equals(source)) {
                 underWay.remove(id);
                 return;
             }
             MigrationRequest request = request(id, item, home, target, demand);
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
-            var unused = parts.outbox()
+            var unused = outbox
                     .send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
                     .whenComplete((sent, failure) -> {
                         if (failure != null) {

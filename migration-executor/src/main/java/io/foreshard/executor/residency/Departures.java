@@ -1,20 +1,15 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Region;
-import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.partitions.etcd.CustomerItems;
 import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.etcd.ShardMapChange;
-import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.runtime.DaemonThreads;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +35,9 @@ final class Departures implements AutoCloseable {
     /** Each changes the home of one customer at a time. */
     private static final int THREADS = 8;
 
-    private final Surroundings on;
+    private final Destinations destinations;
+    private final EtcdClient etcd;
+    private final ShardMap map;
     private final PartitionId source;
     private final DemandedMigrations.Demand demand;
     private final BooleanSupplier continues;
@@ -49,39 +46,15 @@ final class Departures implements AutoCloseable {
     private final AtomicLong departed = new AtomicLong();
     private final AtomicLong handedOver = new AtomicLong();
 
-    /**
-     * What evacuation and balancing work with.
-     *
-     * @param parts with the election of these two
-     * @param policyOf the policy that counts for an item
-     */
-    record Surroundings(
-            ForeshardConfiguration configuration,
-            EtcdClient etcd,
-            PolicyEnforcer.Parts parts,
-            Function<ItemId, Optional<OperatorPolicy>> policyOf) {
-
-        Relocations relocations() {
-            return parts.relocations(configuration);
-        }
-
-        Region regionOf(PartitionId partition) {
-            return configuration.partition(partition).orElseThrow().region();
-        }
-
-        /** Whether this executor is still the one to do it. */
-        boolean isElected() {
-            return parts.election().term().isPresent()
-                    && !Thread.currentThread().isInterrupted();
-        }
-    }
-
-    Departures(Surroundings on, PartitionId source, DemandedMigrations.Demand demand, BooleanSupplier continues) {
-        this.on = on;
+    /** @param migrations is closed together with this */
+    Departures(Destinations destinations, EtcdClient etcd, DemandedMigrations migrations, PartitionId source, DemandedMigrations.Demand demand, BooleanSupplier continues) {
+        this.destinations = destinations;
+this.etcd = etcd;
+this.map = new ShardMap(etcd);
         this.source = source;
         this.demand = demand;
         this.continues = continues;
-        this.migrations = new DemandedMigrations(on.configuration(), on.parts());
+        this.migrations = migrations;
     }
 
     /**
@@ -124,14 +97,13 @@ final class Departures implements AutoCloseable {
     /** Returns whether all of the customer is on its way. */
     private boolean move(String customer, Function<ItemId, Optional<PartitionId>> targetOf)
             throws InterruptedException {
-        ShardMap map = on.parts().map();
         boolean complete = true;
         if (map.homeOfCustomer(customer).partition().equals(source)) {
             Optional<PartitionId> target = target(new ItemId(customer, ItemId.WHOLE_CUSTOMER), targetOf);
             complete = target.isPresent();
             if (target.isPresent()) {
                 Home unused = new CustomerAssignments(
-                                on.etcd(), on.parts().stores().byPartition())
+                                etcd, destinations.stores().byPartition())
                         .handOver(customer, target.get(), demand.idPrefix() + source);
                 handedOver.incrementAndGet();
             }
@@ -150,8 +122,8 @@ final class Departures implements AutoCloseable {
     /** The rows of a table group have no entry while they are in the partition that was adopted. */
     private Set<ItemId> itemsAtSource(String customer) {
         CustomerItems items = new CustomerItems(
-                on.parts().map(),
-                id -> Objects.requireNonNull(on.parts().stores().byPartition().get(id)));
+                map,
+                id -> Objects.requireNonNull(destinations.stores().byPartition().get(id)));
         Set<ItemId> found = new TreeSet<>();
         for (ShardMapChange.OfItem one : items.map().items(customer)) {
             one.entry()
@@ -171,9 +143,8 @@ final class Departures implements AutoCloseable {
 
     private Optional<PartitionId> target(ItemId item, Function<ItemId, Optional<PartitionId>> targetOf) {
         Optional<PartitionId> target = targetOf.apply(item);
-        OperatorControls controls = on.parts().controls().get();
         if (target.isPresent()
-                && (controls.isHeld(item) || controls.isPaused(item, on.regionOf(source), on.regionOf(target.get())))) {
+                && destinations.isBlocked(item, source, target.get())) {
             note("an operator has paused or held migrations");
             return Optional.empty();
         }

@@ -1,5 +1,10 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Ticker;
+import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.partitions.etcd.EtcdClient;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -40,7 +45,11 @@ final class Evacuation {
     /** A round reads the whole map, and an empty partition may stay in the configuration for weeks. */
     private static final Backoff PAUSES_WHEN_EMPTY = Backoff.doubling(MIN_PAUSE, Duration.ofHours(1));
 
-    private final Departures.Surroundings on;
+    private final Destinations destinations;
+    private final EtcdClient etcd;
+    private final Supplier<DemandedMigrations> migrations;
+    private final BooleanSupplier elected;
+    private final Ticker ticker;
     private final PartitionId partition;
     private final Evacuations evacuations;
     private long futileRounds;
@@ -50,24 +59,28 @@ final class Evacuation {
     private long leftAtStart;
     private List<String> lastObstacles = List.of();
 
-    Evacuation(Departures.Surroundings on, PartitionId partition) {
-        this.on = on;
+    Evacuation(Destinations destinations, EtcdClient etcd, Supplier<DemandedMigrations> migrations, BooleanSupplier elected, Ticker ticker, PartitionId partition) {
+        this.destinations = destinations;
+this.etcd = etcd;
+this.migrations = migrations;
+this.elected = elected;
+this.ticker = ticker;
         this.partition = partition;
-this.dueAtNanos = on.parts().ticker().nanos();
-        this.evacuations = new Evacuations(on.etcd());
+this.dueAtNanos = ticker.nanos();
+        this.evacuations = new Evacuations(etcd);
     }
 
     /** Takes the next round if it is due. */
     void advance() throws InterruptedException {
-        if (on.parts().ticker().nanos() - dueAtNanos < 0) {
+        if (ticker.nanos() - dueAtNanos < 0) {
             return;
         }
         boolean moved = false;
         boolean wasEmpty = isEmpty;
         isEmpty = false;
         try {
-            if (new CustomerMoveRecords(on.etcd()).areSupported()) {
-                new RuleHandover(on.etcd(), on.parts().stores().byPartition(), partition, on::isElected)
+            if (new CustomerMoveRecords(etcd).areSupported()) {
+                new RuleHandover(etcd, destinations.stores().byPartition(), partition, elected)
                         .perform(this::ruleWithout);
                 moved = isWanted() && moveResidents();
             } else {
@@ -79,11 +92,11 @@ this.dueAtNanos = on.parts().ticker().nanos();
         futileRounds = moved || (isEmpty && !wasEmpty) ? 0 : futileRounds + 1;
         Duration pause = (isEmpty ? PAUSES_WHEN_EMPTY : PAUSES).after(futileRounds + 1);
         // New customers may be waiting for a handover that has stopped halfway.
-        dueAtNanos = on.parts().ticker().nanos() + (evacuations.handovers().contains(partition) ? MIN_PAUSE : pause).toNanos();
+        dueAtNanos = ticker.nanos() + (evacuations.handovers().contains(partition) ? MIN_PAUSE : pause).toNanos();
     }
 
     private boolean isWanted() {
-        return on.isElected() && on.parts().controls().get().evacuating().contains(partition);
+        return elected.getAsBoolean() && destinations.evacuating().contains(partition);
     }
 
     /** Rendezvous hashing over fewer partitions changes the home of no customer but those of the partition that is left out. */
@@ -98,7 +111,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
     }
 
     private PartitionId heir(String itemId) {
-        Relocations all = on.relocations();
+        Relocations all = destinations.relocations();
         // An operator may have ended the drain while the handover was under way.
         Relocations others = new Relocations(
                 all.configuration(),
@@ -106,7 +119,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
                 id -> id.equals(partition)
                         ? new Relocations.Space(false, 0)
                         : all.spaceIn().apply(id));
-        return others.nearest(new ItemId("any", itemId), Optional.empty(), on.regionOf(partition))
+        return others.nearest(new ItemId("any", itemId), Optional.empty(), destinations.regionOf(partition))
                 .orElseThrow(() -> new StoreException(
                         StoreException.Code.OVERLOADED,
                         "no other partition can take the new customers of " + partition,
@@ -124,7 +137,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
         // The trigger of policies also moves the control group and excluded items, which cannot stay either.
         var demand =
                 new DemandedMigrations.Demand("evacuation-", RequestTrigger.POLICY, partition + " is being evacuated");
-        try (Departures departures = new Departures(on, partition, demand, this::isWanted)) {
+        try (Departures departures = new Departures(destinations, etcd, migrations.get(), partition, demand, this::isWanted)) {
             departures.move(
                     residents.first(),
                     item -> targetOf(item, departures),
@@ -138,9 +151,9 @@ this.dueAtNanos = on.parts().ticker().nanos();
 
     /** The nearest region that accepts the item, and in it the customer's own partition if that is possible. */
     private Optional<PartitionId> targetOf(ItemId item, Departures departures) {
-        Relocations places = on.relocations();
-        Optional<OperatorPolicy> policy = on.policyOf().apply(item);
-        Optional<PartitionId> nearest = places.nearest(item, policy, on.regionOf(partition));
+        Relocations places = destinations.relocations();
+        Optional<OperatorPolicy> policy = destinations.policyOf(item);
+        Optional<PartitionId> nearest = places.nearest(item, policy, destinations.regionOf(partition));
         if (nearest.isEmpty()) {
             departures.note("no partition"
                     + policy.filter(OperatorPolicy::restricts)
@@ -149,8 +162,8 @@ this.dueAtNanos = on.parts().ticker().nanos();
                     + " accepts the item");
             return nearest;
         }
-        PartitionId own = on.parts().map().homeOfCustomer(item.customerId()).partition();
-        return places.accepts(own, item, policy) && on.regionOf(own).equals(on.regionOf(nearest.get()))
+        PartitionId own = new ShardMap(etcd).homeOfCustomer(item.customerId()).partition();
+        return places.accepts(own, item, policy) && destinations.regionOf(own).equals(destinations.regionOf(nearest.get()))
                 ? Optional.of(own)
                 : nearest;
     }
@@ -163,7 +176,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
     private void publish(long left, List<String> obstacles) {
         if (left > leftAtStart) {
             leftAtStart = left;
-            startedNanos = on.parts().ticker().nanos();
+            startedNanos = ticker.nanos();
         }
         Optional<Progress> published = evacuations.progress(partition);
         if (!isWanted()
@@ -174,7 +187,7 @@ this.dueAtNanos = on.parts().ticker().nanos();
         }
         Optional<Duration> timeLeft = left == leftAtStart || left == 0
                 ? Optional.empty()
-                : Optional.of(Duration.ofNanos(on.parts().ticker().nanos() - startedNanos)
+                : Optional.of(Duration.ofNanos(ticker.nanos() - startedNanos)
                         .dividedBy(leftAtStart - left)
                         .multipliedBy(left));
         long total = Math.max(left, published.map(Progress::total).orElse(0L));

@@ -1,8 +1,10 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Leadership;
+import io.foreshard.runtime.Ticker;
+import java.util.function.Supplier;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.EtcdClient;
@@ -19,44 +21,50 @@ public final class PartitionKeeper {
     public static final String ELECTION = "partition-keeper";
 
 
-    private final Departures.Surroundings on;
-    private final PolicyEnforcer.Policies policies;
+    private final Destinations destinations;
+    private final EtcdClient etcd;
+    private final Supplier<DemandedMigrations> migrations;
+    private final Leadership election;
+    private final Ticker ticker;
     private final Map<PartitionId, Evacuation> evacuations = new HashMap<>();
     private final Map<PartitionId, Balancing> balancings = new HashMap<>();
 
-    /** @param parts with the election of {@link #ELECTION} */
-    public PartitionKeeper(
-            ForeshardConfiguration configuration,
-            EtcdClient etcd,
-            PolicyEnforcer.Policies policies,
-            PolicyEnforcer.Parts parts) {
-        this.on = new Departures.Surroundings(configuration, etcd, parts, policies.of());
-        this.policies = policies;
-    }
+    /** @param migrations opens the migrations of one round */
+    public PartitionKeeper(Destinations destinations, EtcdClient etcd, Supplier<DemandedMigrations> migrations, Leadership election, Ticker ticker) {
+this.destinations = destinations;
+this.etcd = etcd;
+this.migrations = migrations;
+this.election = election;
+this.ticker = ticker;
+}
 
     /** Returns the task that takes the next step for each such partition. */
     public Task task() {
         return Task.every(ELECTION, Duration.ofSeconds(1), this::advance)
-                .when(() -> policies.all().get().isPresent() && on.parts().stores().areProbed())
-                .electedBy(on.parts().election())
+                .when(destinations::areKnown)
+                .electedBy(election)
                 .otherwise(evacuations::clear)
                 .failureMeans("partitions are not evacuated or balanced at present");
     }
 
     private void advance() throws InterruptedException {
-        Set<PartitionId> leaving = new TreeSet<>(on.parts().controls().get().evacuating());
-        leaving.addAll(new Evacuations(on.etcd()).handovers());
-        leaving.retainAll(on.configuration().partitions().keySet());
+        Set<PartitionId> leaving = new TreeSet<>(destinations.evacuating());
+        leaving.addAll(new Evacuations(etcd).handovers());
+        leaving.retainAll(destinations.configuration().partitions().keySet());
         evacuations.keySet().retainAll(leaving);
         for (PartitionId partition : leaving) {
-            evacuations.computeIfAbsent(partition, id -> new Evacuation(on, id)).advance();
+            evacuations.computeIfAbsent(partition, id -> new Evacuation(destinations, etcd, migrations, this::isElected, ticker, id)).advance();
         }
-        for (PartitionConfiguration partition : on.configuration().partitions().values()) {
+        for (PartitionConfiguration partition : destinations.configuration().partitions().values()) {
             if (partition.capacityBytes() > 0 && !leaving.contains(partition.id())) {
                 balancings
-                        .computeIfAbsent(partition.id(), id -> new Balancing(on, partition))
+                        .computeIfAbsent(partition.id(), id -> new Balancing(destinations, etcd, migrations, this::isElected, ticker, partition))
                         .advance();
             }
         }
     }
+
+private boolean isElected() {
+return election.term().isPresent() && !Thread.currentThread().isInterrupted();
+}
 }

@@ -1,9 +1,9 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.Task;
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
@@ -11,22 +11,13 @@ import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.Relocation;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.publish.ExecutorMetrics;
-import io.foreshard.executor.publish.Outbox;
-import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.OldCopySweeper;
-import io.foreshard.executor.run.StoreStatus;
-import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.partitions.etcd.PolicyRegister;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.partitions.residency.Violation;
 import io.foreshard.partitions.residency.ViolationScan;
 import io.foreshard.partitions.residency.ViolationScan.Findings;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.RequestTrigger;
-import io.foreshard.schemas.codec.SchemaSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +49,15 @@ public final class PolicyEnforcer {
     /** Migrated after one look; the next one finds the others. */
     private static final int MAX_VIOLATIONS = 20_000;
 
-    private final ForeshardConfiguration configuration;
     private final AllowedHomes homes;
     private final Policies policies;
-    private final Parts parts;
+    private final Destinations destinations;
+    private final Supplier<DemandedMigrations> demands;
     private final OldCopySweeper sweeper;
+    private final PolicyRegister register;
+    private final ExecutorMetrics metrics;
+    private final Leadership election;
+    private final Ticker ticker;
     private final ViolationLog log = new ViolationLog();
     private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
     private @Nullable Set<OperatorPolicy> enforced;
@@ -81,49 +75,26 @@ public final class PolicyEnforcer {
             Supplier<Optional<Set<OperatorPolicy>>> all, Function<ItemId, Optional<OperatorPolicy>> of) {}
 
     /**
-     * What it works with.
-     *
+     * @param demands opens the migrations of one look
      * @param register learns of policies that were published without it
-     * @param kafka properties of a client
-     * @param executors how many are alive
      */
-    public record Parts(
-            Election election,
-            ShardMap map,
-            PolicyRegister register,
-            Stores stores,
-            Limits limits,
-            Supplier<OperatorControls> controls,
-            IntSupplier executors,
-            Outbox outbox,
-            ExecutorMetrics metrics,
-            Map<String, String> kafka,
-            SchemaSource schemas,
-Ticker ticker) {
-
-        /** Where items can go, by the latest probes of the stores. */
-        Relocations relocations(ForeshardConfiguration configuration) {
-            return new Relocations(configuration, controls.get(), partition -> {
-                StoreStatus status = stores.status(partition);
-                return new Relocations.Space(status.reachable(), status.bytes());
-            });
-        }
-    }
-
-    public PolicyEnforcer(
-            ForeshardConfiguration configuration, Policies policies, Parts parts, OldCopySweeper sweeper) {
-        this.sweeper = sweeper;
-        this.configuration = configuration;
-        this.homes = new AllowedHomes(configuration.toTopology());
-        this.policies = policies;
-        this.parts = parts;
-    }
+    public PolicyEnforcer(Destinations destinations, Supplier<DemandedMigrations> demands, OldCopySweeper sweeper, PolicyRegister register, ExecutorMetrics metrics, Leadership election, Ticker ticker) {
+this.homes = new AllowedHomes(destinations.configuration().toTopology());
+this.policies = destinations.policies();
+this.destinations = destinations;
+this.demands = demands;
+this.sweeper = sweeper;
+this.register = register;
+this.metrics = metrics;
+this.election = election;
+this.ticker = ticker;
+}
 
     /** Returns the task that looks for violations and has them migrated. */
     public Task task() {
         return Task.every(ELECTION, Duration.ofSeconds(1), this::runRound)
                 .when(() -> policies.all().get().isPresent())
-                .electedBy(parts.election())
+                .electedBy(election)
                 .otherwise(this::forgetFindings)
                 .failureMeans("the placement policies are not enforced at present");
     }
@@ -137,11 +108,11 @@ Ticker ticker) {
 
     private void forgetFindings() {
         enforced = null;
-        parts.metrics().violations(Map.of());
+        metrics.violations(Map.of());
     }
 
     private boolean isDue(Set<OperatorPolicy> inForce) {
-        return !inForce.equals(enforced) || parts.ticker().nanos() - dueAtNanos >= 0;
+        return !inForce.equals(enforced) || ticker.nanos() - dueAtNanos >= 0;
     }
 
     private void enforce(Set<OperatorPolicy> inForce) throws InterruptedException {
@@ -151,31 +122,31 @@ Ticker ticker) {
         }
         if (!inForce.equals(enforced)) {
             futileLooks = 0;
-            parts.register().addMissing(inForce.stream().map(OperatorPolicy::id).collect(Collectors.toSet()));
+            register.addMissing(inForce.stream().map(OperatorPolicy::id).collect(Collectors.toSet()));
         }
         enforced = inForce;
         report(inForce, found);
         if (found.isClean()) {
             futileLooks = 0;
-            dueAtNanos = parts.ticker().nanos() + LOOK_EVERY.toNanos();
+            dueAtNanos = ticker.nanos() + LOOK_EVERY.toNanos();
             return;
         }
         boolean deleted = deleteOldCopies(found.violations());
         boolean moved = migrate(inForce, found.violations()) || deleted;
         futileLooks = moved ? 0 : futileLooks + 1;
-        dueAtNanos = parts.ticker().nanos() + REPEATS.after(futileLooks + 1).toNanos();
+        dueAtNanos = ticker.nanos() + REPEATS.after(futileLooks + 1).toNanos();
     }
 
     private Findings look(Set<OperatorPolicy> inForce) {
         return inForce.stream().anyMatch(OperatorPolicy::restricts)
                 ? new ViolationScan(homes, policies.of(), MAX_VIOLATIONS)
-                        .run(parts.stores().byPartition().values(), () -> goesOn(inForce))
+                        .run(destinations.stores().byPartition().values(), () -> goesOn(inForce))
                 : new Findings(Map.of(), List.of(), List.of());
     }
 
     /** Whether this is still its task, and still the right one. */
     private boolean goesOn(Set<OperatorPolicy> inForce) {
-        return parts.election().term().isPresent()
+        return election.term().isPresent()
                 && policies.all().get().equals(Optional.of(inForce))
                 && !Thread.currentThread().isInterrupted();
     }
@@ -187,7 +158,7 @@ Ticker ticker) {
         } else {
             outages.warn("items that policies forbid may be left: {}", found.unread());
         }
-        parts.metrics().violations(ViolationLog.left(inForce, found));
+        metrics.violations(ViolationLog.left(inForce, found));
     }
 
     /** Ends the parked cooldowns of forbidden copies, and returns whether there were any. Each executor ends those that it holds. */
@@ -206,14 +177,14 @@ Ticker ticker) {
     /** Returns whether anything was moved. */
     private boolean migrate(Set<OperatorPolicy> inForce, List<Violation> violations) throws InterruptedException {
         Map<String, Long> obstacles = new TreeMap<>();
-        try (DemandedMigrations migrations = new DemandedMigrations(configuration, parts)) {
+        try (DemandedMigrations migrations = demands.get()) {
             if (!migrations.awaitEvents()) {
                 LOG.warn("items that policies forbid are not migrated yet: Kafka does not answer");
                 return false;
             }
             for (Violation violation :
                     violations.stream().filter(Violation::isHome).toList()) {
-                Relocation relocation = parts.relocations(configuration).of(violation);
+                Relocation relocation = destinations.relocations().of(violation);
                 if (relocation.target().isEmpty()) {
                     obstacles.merge(relocation.obstacle(), 1L, Long::sum);
                 } else if (migrations.awaitRoom(() -> goesOn(inForce))) {

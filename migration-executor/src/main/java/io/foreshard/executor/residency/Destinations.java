@@ -1,0 +1,52 @@
+package io.foreshard.executor.residency;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.executor.run.StoreStatus;
+import io.foreshard.executor.run.Stores;
+import io.foreshard.partitions.etcd.OperatorControls;
+import io.foreshard.partitions.residency.Relocations;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Answers where items may go at present, by the latest probes of the stores, the operators' controls and the policies. Thread-safe; it asks no server. */
+public record Destinations(
+        ForeshardConfiguration configuration,
+        Stores stores,
+        Supplier<OperatorControls> controls,
+        PolicyEnforcer.Policies policies) {
+
+    /** Before this holds, every partition looks allowed and unreachable. */
+    boolean areKnown() {
+        return policies.all().get().isPresent() && stores.areProbed();
+    }
+
+    Relocations relocations() {
+        return new Relocations(configuration, controls.get(), partition -> {
+            StoreStatus status = stores.status(partition);
+            return new Relocations.Space(status.reachable(), status.bytes());
+        });
+    }
+
+    Optional<OperatorPolicy> policyOf(ItemId item) {
+        return policies.of().apply(item);
+    }
+
+    Region regionOf(PartitionId partition) {
+        return configuration.partition(partition).orElseThrow().region();
+    }
+
+    Set<PartitionId> evacuating() {
+        return controls.get().evacuating();
+    }
+
+    /** Returns whether an operator has held the item, or has paused such a move. */
+    boolean isBlocked(ItemId item, PartitionId source, PartitionId target) {
+        OperatorControls now = controls.get();
+        return now.isHeld(item) || now.isPaused(item, regionOf(source), regionOf(target));
+    }
+}

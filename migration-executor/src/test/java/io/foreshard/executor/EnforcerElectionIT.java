@@ -1,0 +1,74 @@
+package io.foreshard.executor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.executor.residency.DemandedMigrations;
+import io.foreshard.executor.residency.Destinations;
+import io.foreshard.executor.residency.PolicyEnforcer;
+import io.foreshard.partitions.etcd.Election;
+import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.servers.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** An executor that cannot read the policies must not keep their enforcement from one that can. */
+class EnforcerElectionIT {
+
+    private static final Await SOON = Await.atMost(Duration.ofSeconds(60));
+
+    private final AtomicInteger looks = new AtomicInteger();
+    private volatile boolean known;
+
+    @Test
+    void an_executor_is_the_enforcer_only_while_it_knows_the_policies() throws Exception {
+        try (TestServers servers = new TestServers();
+                Resources resources = new Resources()) {
+            // The lease outlasts the test, so that only a resignation can free the election.
+            var document = servers.document().set("executor.leaseTimeToLive", Duration.ofMinutes(1));
+            Election election = startEnforcer(document.toConfiguration(Map.of()), resources);
+            SOON.until("two rounds", () -> looks.get() > 2);
+            assertEquals(Optional.empty(), election.leader());
+            known = true;
+            SOON.until("its election", () -> election.leader().isPresent());
+            known = false;
+            SOON.until("its resignation", () -> election.leader().isEmpty());
+        }
+    }
+
+    private Election startEnforcer(ForeshardConfiguration configuration, Resources resources) {
+        Supervisor supervisor = new Supervisor(resources, Ticker.SYSTEM, List.of());
+        Parts parts = new Parts(configuration, "executor-1", TestServers.EU, resources, supervisor);
+        SOON.until("the lease", parts.plane.lease().startInBackground()::isHeld);
+        Election election = new Election(parts.etcd, parts.plane.lease(), PolicyEnforcer.ELECTION, parts.id);
+        var policies = new PolicyEnforcer.Policies(this::policies, item -> Optional.empty());
+        var enforcer = new PolicyEnforcer(
+                new Destinations(configuration, parts.stores, () -> parts.controls, policies),
+                EnforcerElectionIT::noMigrations,
+                parts.sweeper,
+                new PolicyRegister(parts.etcd),
+                parts.metrics,
+                election,
+                Ticker.SYSTEM);
+        supervisor.start(enforcer.task());
+        return election;
+    }
+
+    private Optional<Set<OperatorPolicy>> policies() {
+        looks.incrementAndGet();
+        return known ? Optional.of(Set.of()) : Optional.empty();
+    }
+
+    private static DemandedMigrations noMigrations() {
+        throw new AssertionError("nothing has to move without a policy");
+    }
+}
