@@ -2,7 +2,7 @@ package io.foreshard.sidecar;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.etcd.SessionLease;
-import io.foreshard.runtime.Health;
+import io.foreshard.runtime.ProbeResult;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.policy.RegionPolicies;
 
@@ -13,8 +13,8 @@ import io.foreshard.sidecar.policy.RegionPolicies;
 record Readiness(
         KeyRuleAgreement keyRules, SessionLease lease, RegionPolicies policies, DataPlane plane, StreamWatch streams) {
 
-    Health addTo(Health ofTasks) {
-        Health health = ofTasks.require(keyRules.holds(), "the other sidecars use other key rules")
+    ProbeResult addTo(ProbeResult ofTasks) {
+        ProbeResult health = ofTasks.require(keyRules.holds(), "the other sidecars use other key rules")
                 .expect(lease.isHeld(), "it has no lease in etcd, so what it has read there may be outdated")
                 .expect(policies.areKnown(), "the placement policies are not known");
         for (PartitionId partition : plane.on().stores().keySet()) {

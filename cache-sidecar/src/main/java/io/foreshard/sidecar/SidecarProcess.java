@@ -3,7 +3,7 @@ package io.foreshard.sidecar;
 import io.foreshard.core.store.StoreException;
 import java.util.concurrent.CompletionException;
 import java.util.List;
-import io.foreshard.runtime.Health;
+import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Supervisor;
@@ -252,8 +252,8 @@ private final Readiness readiness;
         }
     }
 
-    private Health readiness() {
-        Health tasks = supervisor.health();
+    private ProbeResult readiness() {
+        ProbeResult tasks = supervisor.health();
         return ready ? readiness.addTo(tasks) : tasks.require(false, "it is starting or stopping");
     }
 

@@ -4,7 +4,7 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.core.store.StoreException;
 import java.util.concurrent.CompletionException;
 import java.util.List;
-import io.foreshard.runtime.Health;
+import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -81,7 +81,7 @@ final class ExecutorProcess implements Service {
         return readiness().passes();
     }
 
-    private Health readiness() {
+    private ProbeResult readiness() {
         return supervisor.health()
                 .require(startUp.takesRequests(), "it is waiting for etcd and Kafka, or is stopping")
                 .require(parts.plane.lease().isHeld(), "it has no lease in etcd")

@@ -29,7 +29,7 @@ public final class StatusServer implements AutoCloseable {
     private static final String JSON = "application/json; charset=utf-8";
 
     private final HttpServer server;
-    private final Supplier<Health> ready;
+    private final Supplier<ProbeResult> ready;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("status-http"));
 
     static { // the JDK's server reads these once, when its first instance is created
@@ -45,7 +45,7 @@ public final class StatusServer implements AutoCloseable {
      * @param portOption for the message when the port is taken, e.g. {@code executor.port}
      * @throws IllegalStateException if it cannot listen there
      */
-    public StatusServer(String address, int port, String portOption, Supplier<String> metrics, Supervisor supervisor, Supplier<Health> ready) {
+    public StatusServer(String address, int port, String portOption, Supplier<String> metrics, Supervisor supervisor, Supplier<ProbeResult> ready) {
         try {
             server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);
         } catch (IOException e) {
@@ -64,8 +64,8 @@ public final class StatusServer implements AutoCloseable {
     }
 
     /** The first line is one of three verdicts, and the others are its reasons. A doubt fails the probe only for a caller that asks with {@code ?strict}. */
-    private static void probe(HttpExchange exchange, Health health, String fine, String failed) throws IOException {
-        boolean isFine = health.equals(Health.FINE);
+    private static void probe(HttpExchange exchange, ProbeResult health, String fine, String failed) throws IOException {
+        boolean isFine = health.equals(ProbeResult.FINE);
         boolean strict = "strict".equals(exchange.getRequestURI().getQuery());
         List<String> lines = new ArrayList<>();
         lines.add(isFine ? fine : health.passes() ? "degraded" : failed);

@@ -69,8 +69,8 @@ public final class Supervisor {
     }
 
     /** Only a dead task is a fault. A failing one is a doubt, because a restart does not bring back the server that it needs. */
-    public Health health() {
-        Health health = Health.FINE;
+    public ProbeResult health() {
+        ProbeResult health = ProbeResult.FINE;
         for (RunningTask task : tasks.values()) {
             TaskState state = task.state();
             health = health.require(state != TaskState.DEAD, "task " + task.name() + " has ended unexpectedly")

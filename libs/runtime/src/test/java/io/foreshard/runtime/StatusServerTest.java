@@ -26,7 +26,7 @@ class StatusServerTest {
     private static final String MAX_REQUEST_TIME = "sun.net.httpserver.maxReqTime";
 
     private final Supervisor supervisor = new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
- private volatile Health found = Health.FINE;
+ private volatile ProbeResult found = ProbeResult.FINE;
     private final AtomicBoolean ready = new AtomicBoolean();
 
     @BeforeAll
@@ -76,7 +76,7 @@ class StatusServerTest {
         try (StatusServer server = server()) {
             ready.set(true);
             assertEquals(200, get(server, "/ready?strict").statusCode());
-            found = Health.FINE.expect(false, "etcd does not answer");
+            found = ProbeResult.FINE.expect(false, "etcd does not answer");
             assertEquals("degraded\netcd does not answer\n", get(server, "/ready").body());
             assertEquals(200, get(server, "/ready").statusCode());
             assertEquals(503, get(server, "/ready?strict").statusCode());
@@ -138,7 +138,7 @@ class StatusServerTest {
             int port = first.address().getPort();
             var failure = assertThrows(
                     IllegalStateException.class,
-                    () -> new StatusServer("127.0.0.1", port, "executor.port", () -> "", supervisor, () -> Health.FINE));
+                    () -> new StatusServer("127.0.0.1", port, "executor.port", () -> "", supervisor, () -> ProbeResult.FINE));
             assertTrue(String.valueOf(failure.getMessage()).contains(port + ": Address already in use"));
             assertTrue(String.valueOf(failure.getMessage()).endsWith("free the port or change executor.port"));
         }

@@ -41,7 +41,7 @@ class SupervisorTest {
         };
         supervisor.start(Task.every("sweeper", OFTEN, failing).failureMeans("old copies stay"));
         assertTrue(rounds.tryAcquire(3, 30, SECONDS));
-        assertEquals(new Health(List.of(), List.of("task sweeper: old copies stay")), supervisor.health());
+        assertEquals(new ProbeResult(List.of(), List.of("task sweeper: old copies stay")), supervisor.health());
         assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"failing\",task=\"sweeper\"} 1\n"));
     }
 
@@ -80,7 +80,7 @@ class SupervisorTest {
         RunningTask loop = supervisor.startLoop("intake", rounds::acquireUninterruptibly, rounds::release);
         resources.close();
         assertEquals(TaskState.STOPPED, loop.state());
-        assertEquals(Health.FINE, supervisor.health());
+        assertEquals(ProbeResult.FINE, supervisor.health());
     }
 
     @Test

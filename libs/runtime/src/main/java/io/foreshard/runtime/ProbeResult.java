@@ -9,23 +9,23 @@ import java.util.stream.Stream;
  * @param faults the reasons for which the probe fails
  * @param doubts what the process cannot reach or confirm, while it continues to work without it
  */
-public record Health(List<String> faults, List<String> doubts) {
+public record ProbeResult(List<String> faults, List<String> doubts) {
 
-    public static final Health FINE = new Health(List.of(), List.of());
+    public static final ProbeResult FINE = new ProbeResult(List.of(), List.of());
 
-    public Health {
+    public ProbeResult {
         faults = List.copyOf(faults);
         doubts = List.copyOf(doubts);
     }
 
     /** Adds the fault unless the condition holds. */
-    public Health require(boolean condition, String fault) {
-        return condition ? this : new Health(with(faults, fault), doubts);
+    public ProbeResult require(boolean condition, String fault) {
+        return condition ? this : new ProbeResult(with(faults, fault), doubts);
     }
 
     /** Adds the doubt unless the condition holds. */
-    public Health expect(boolean condition, String doubt) {
-        return condition ? this : new Health(faults, with(doubts, doubt));
+    public ProbeResult expect(boolean condition, String doubt) {
+        return condition ? this : new ProbeResult(faults, with(doubts, doubt));
     }
 
     public boolean passes() {
