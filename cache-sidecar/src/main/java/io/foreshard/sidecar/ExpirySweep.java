@@ -1,13 +1,13 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Supervisor;
-import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.Task;
-import java.time.Duration;
-import io.foreshard.core.store.PartitionStore;
+import io.foreshard.runtime.Ticker;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -15,7 +15,6 @@ import java.util.function.BooleanSupplier;
  * finds what earlier releases have written. Runs on one thread.
  */
 final class ExpirySweep {
-
 
     /** A Redis serves nobody else during one call. */
     private static final int MAX_RECORDS_PER_CALL = 500;

@@ -1,10 +1,13 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.etcd.ShardMapReader;
 import io.foreshard.partitions.residency.RuleHandover;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.LimitedLog;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -25,8 +28,33 @@ import org.slf4j.LoggerFactory;
 final class FirstContact {
 
     private static final Logger LOG = LoggerFactory.getLogger(FirstContact.class);
+    private static final Duration PATIENCE_WITH_ETCD = Duration.ofSeconds(5);
 
     private FirstContact() {}
+
+    /** Waits for the rule in etcd or, while etcd does not answer, takes the one that the stores go by. Returns whether etcd has answered. */
+    static boolean awaitRule(
+            ShardMapReader map, List<Endpoint> etcd, Collection<? extends PartitionStore> stores, Duration atMost)
+            throws InterruptedException {
+        LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
+        long patienceUntil = System.nanoTime() + PATIENCE_WITH_ETCD.toNanos();
+        while (!map.awaitRule(Duration.ofSeconds(1))) {
+            if (System.nanoTime() > patienceUntil) {
+                Optional<DefaultRule> held = map.staleness().isZero() ? Optional.empty() : heldRule(stores, atMost);
+                if (held.isPresent()) {
+                    LOG.warn("etcd at {} does not answer; starting with the default rule that the stores hold", etcd);
+                    map.assumeRule(held.get());
+                    return false;
+                }
+                waiting.warn(
+                        "waiting for the default rule in etcd at {}; check that etcd runs there and that"
+                                + " 'foreshard init' was run",
+                        etcd);
+            }
+            TimeUnit.SECONDS.sleep(1); // it returns immediately when etcd answers and holds no rule
+        }
+        return true;
+    }
 
     /** The newest rule that any of the stores goes by, but not one that only closes its own store. */
     static Optional<DefaultRule> heldRule(Collection<? extends PartitionStore> stores, Duration patience)

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -10,6 +9,7 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
@@ -48,19 +48,24 @@ final class Messaging {
     private final Map<String, String> client;
     private final InstantSource clock;
     private final Resources resources;
-private final Supervisor supervisor;
+    private final Supervisor supervisor;
     private final SchemaDirectory schemas;
     private final ReliableProducer producer;
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
 
     /** Connects to nothing yet. */
-    Messaging(ForeshardConfiguration configuration, Region region, InstantSource clock, Resources resources, Supervisor supervisor) {
+    Messaging(
+            ForeshardConfiguration configuration,
+            Region region,
+            InstantSource clock,
+            Resources resources,
+            Supervisor supervisor) {
         this.configuration = configuration;
         this.region = region;
         this.client = configuration.kafka().clientProperties(region);
         this.clock = clock;
         this.resources = resources;
-this.supervisor = supervisor;
+        this.supervisor = supervisor;
         this.schemas = resources.add(new SchemaDirectory(client, name(Topic.SCHEMAS), SCHEMA_TIMEOUT));
         this.producer = resources.add(newProducer());
     }
@@ -84,8 +89,8 @@ this.supervisor = supervisor;
     /** Sends in the background, until the resources are closed. */
     AccessLog openAccessLog() {
         int perSecond = configuration.sidecar().accessLogPerSecond();
-        return resources.add(
-                new AccessLog(producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond, supervisor));
+        return resources.add(new AccessLog(
+                producer, name(Topic.ACCESS_LOGS), region, configuration.timeScale(), perSecond, supervisor));
     }
 
     ChangePublisher changePublisher(PartitionStore store) {

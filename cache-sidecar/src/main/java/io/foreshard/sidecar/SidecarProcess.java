@@ -1,12 +1,5 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.core.store.StoreException;
-import java.util.concurrent.CompletionException;
-import java.util.List;
-import io.foreshard.runtime.ProbeResult;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
-import io.foreshard.runtime.Supervisor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -28,6 +21,7 @@ import io.foreshard.core.placement.PartitionState;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.ConfiguredPartitions;
@@ -45,10 +39,13 @@ import io.foreshard.partitions.etcd.ShardMapReader;
 import io.foreshard.partitions.residency.SignUps;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.StatusServer;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.PartitionStatus;
@@ -81,10 +78,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -100,8 +99,6 @@ final class SidecarProcess implements Service {
 
     /** A partition that is away for longer is served once it is back. */
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(3);
-
-    private static final Duration PATIENCE_WITH_ETCD = Duration.ofSeconds(5);
 
     private static final Duration MAX_DRAIN = Duration.ofSeconds(10);
 
@@ -122,8 +119,8 @@ final class SidecarProcess implements Service {
     /** Between two looks for customers whose assignment another process has not completed. */
     private static final Duration RECOVER_EVERY = Duration.ofSeconds(2);
 
-private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
-private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
+    private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
+    private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
 
     private final ForeshardConfiguration configuration;
     private final Region region;
@@ -132,9 +129,10 @@ private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
     private final InstantSource clock;
     private final Resources resources = new Resources();
     private final Supervisor supervisor = new Supervisor(
-            resources, Ticker.SYSTEM, List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
-    private final ScheduledExecutorService timer =
-            DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
+            resources,
+            Ticker.SYSTEM,
+            List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
+    private final ScheduledExecutorService timer = DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
     private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
     private final Map<PartitionId, PartitionStore> localStores = new HashMap<>();
     private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
@@ -146,7 +144,7 @@ private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
     private final EventLoops loops;
     private final DataPlane plane;
     private final KeyRuleAgreement keyRules;
-private final Readiness readiness;
+    private final Readiness readiness;
     private volatile boolean ready;
 
     /**
@@ -175,7 +173,8 @@ private final Readiness readiness;
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
-        boolean etcdAnswers = awaitRule();
+        boolean etcdAnswers =
+                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), FIRST_CONTACT);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         FirstContact.initialize(stores.values(), map.rule().orElseThrow(), FIRST_CONTACT);
         keyRules = new KeyRuleAgreement(
@@ -203,7 +202,8 @@ private final Readiness readiness;
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetch(policies, homes, shadows, onRequest);
         publishChanges(map.rule().orElseThrow(), lease);
-        supervisor.start(Task.every("secrets", SECRETS_EVERY, plane::refreshSecrets).after(SECRETS_EVERY));
+        supervisor.start(
+                Task.every("secrets", SECRETS_EVERY, plane::refreshSecrets).after(SECRETS_EVERY));
         readiness = new Readiness(keyRules, lease, policies, plane, watch(watermarks));
         LOG.info("sidecar of {} listens on {}", region, plane.server().address());
         ready = true;
@@ -247,7 +247,8 @@ private final Readiness readiness;
                             own.metricsPort(),
                             "sidecars.*.metricsPort",
                             () -> metrics.registry().scrape(),
-                            supervisor, this::readiness)
+                            supervisor,
+                            this::readiness)
                     .withJsonBelow("/v1/home/", this::home));
         }
     }
@@ -369,32 +370,6 @@ private final Readiness readiness;
                 .orElse(2);
     }
 
-    /** The rule in etcd, or, while etcd does not answer, the one that the stores go by. Returns whether etcd has answered. */
-    private boolean awaitRule() throws InterruptedException {
-        LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
-        long patienceUntil = System.nanoTime() + PATIENCE_WITH_ETCD.toNanos();
-        while (!map.awaitRule(Duration.ofSeconds(1))) {
-            if (System.nanoTime() > patienceUntil) {
-                Optional<DefaultRule> held = map.staleness().isZero()
-                        ? Optional.empty()
-                        : FirstContact.heldRule(stores.values(), FIRST_CONTACT);
-                if (held.isPresent()) {
-                    LOG.warn(
-                            "etcd at {} does not answer; starting with the default rule that the stores hold",
-                            configuration.etcd().endpointsFrom(region));
-                    map.assumeRule(held.get());
-                    return false;
-                }
-                waiting.warn(
-                        "waiting for the default rule in etcd at {}; check that etcd runs there and that"
-                                + " 'foreshard init' was run",
-                        configuration.etcd().endpointsFrom(region));
-            }
-            TimeUnit.SECONDS.sleep(1); // it returns immediately when etcd answers and holds no rule
-        }
-        return true;
-    }
-
     /** Empty if etcd does not answer. */
     private Optional<Set<String>> registeredPolicies() {
         try {
@@ -435,7 +410,7 @@ private final Readiness readiness;
         for (PartitionId partition : stores.keySet()) {
             metrics.watch(partition, plane.homes());
         }
-return watch;
+        return watch;
     }
 
     /** A prefetched copy is held for as long as the shortest of those that came with it. */

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar;
 
-import java.util.OptionalInt;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** A sidecar in a process of its own, that can be killed and stopped like one. For one thread, {@link #connect} apart. */
 final class SidecarChild implements AutoCloseable {
@@ -31,7 +31,8 @@ final class SidecarChild implements AutoCloseable {
         return start(world, region, folder, name, "-Xmx192m");
     }
 
-    static SidecarChild start(SidecarWorld world, Region region, Path folder, String name, String heap) throws IOException {
+    static SidecarChild start(SidecarWorld world, Region region, Path folder, String name, String heap)
+            throws IOException {
         ConfigurationDocument document = world.document();
         Path file = folder.resolve(name + ".yaml");
         document.write(file);

@@ -48,7 +48,9 @@ class SidecarHealthIT {
     private static void writeLargeValues(SidecarWorld world) throws Exception {
         try (SidecarProcess sidecar = world.start(SidecarWorld.US);
                 RawConnection client = SidecarWorld.connect(sidecar)) {
-            SOON.until("the first write", () -> client.call("SET", "bob:name", "Bob").equals("+OK\r\n"));
+            SOON.until(
+                    "the first write",
+                    () -> client.call("SET", "bob:name", "Bob").equals("+OK\r\n"));
             for (int i = 0; i < VALUES; i++) {
                 assertEquals("+OK\r\n", client.call("SET", "bob:file" + i, VALUE));
             }
@@ -85,7 +87,10 @@ class SidecarHealthIT {
         int port = SidecarWorld.freePort();
         try (SidecarWorld world = new SidecarWorld();
                 SidecarProcess sidecar = new SidecarProcess(
-                        world.document().set("partitions.us-1.region", "eu-west").set("sidecars.eu-west.metricsPort", port).toConfiguration(Map.of()),
+                        world.document()
+                                .set("partitions.us-1.region", "eu-west")
+                                .set("sidecars.eu-west.metricsPort", port)
+                                .toConfiguration(Map.of()),
                         SidecarWorld.EU,
                         InstantSource.system())) {
             SOON.until("no doubt", () -> status(port, "/ready?strict") == 200);

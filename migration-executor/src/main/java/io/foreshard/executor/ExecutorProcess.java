@@ -1,21 +1,21 @@
 package io.foreshard.executor;
 
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.core.store.StoreException;
-import java.util.concurrent.CompletionException;
-import java.util.List;
-import io.foreshard.runtime.ProbeResult;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.console.ConsoleServer;
 import io.foreshard.core.Region;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.http.MigrationsJson;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.StatusServer;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +27,9 @@ final class ExecutorProcess implements Service {
 
     private final Resources resources = new Resources();
     private final Supervisor supervisor = new Supervisor(
-            resources, Ticker.SYSTEM, List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
+            resources,
+            Ticker.SYSTEM,
+            List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
 
     /** Closed after the rest, so that the console does not delay handing the migrations over. */
     private final Resources console = new Resources();
@@ -60,7 +62,8 @@ final class ExecutorProcess implements Service {
                             configuration.executor().port(),
                             "executor.port (FORESHARD_EXECUTOR_PORT)",
                             parts.metrics::scrape,
-                            supervisor, this::readiness)
+                            supervisor,
+                            this::readiness)
                     .withJson(
                             "/migrations",
                             () -> MigrationsJson.of(id, parts.runner.list(), parts.runner.obstacles(), Instant.now())));
@@ -82,7 +85,8 @@ final class ExecutorProcess implements Service {
     }
 
     private ProbeResult readiness() {
-        return supervisor.health()
+        return supervisor
+                .health()
                 .require(startUp.takesRequests(), "it is waiting for etcd and Kafka, or is stopping")
                 .require(parts.plane.lease().isHeld(), "it has no lease in etcd")
                 .require(startUp.knowsPolicies(), "the placement policies are not known")

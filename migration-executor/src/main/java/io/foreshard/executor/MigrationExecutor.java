@@ -1,9 +1,9 @@
 package io.foreshard.executor;
 
-import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
+import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.VersionProvider;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

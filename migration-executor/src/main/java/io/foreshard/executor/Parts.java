@@ -1,6 +1,5 @@
 package io.foreshard.executor;
 
-import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
@@ -31,6 +30,7 @@ import io.foreshard.partitions.etcd.ParkedRecords;
 import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -98,7 +98,8 @@ final class Parts {
                 new OldCopySweeper.Partitions(
                         settings.topology(),
                         stores,
-                        partition -> controls.evacuating().contains(partition)), supervisor.ticker());
+                        partition -> controls.evacuating().contains(partition)),
+                supervisor.ticker());
         metrics.watch(runner, sweeper);
         metrics.watch(limits, stores.byPartition().keySet());
         metrics.watch(stores);

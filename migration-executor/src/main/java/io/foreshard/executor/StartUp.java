@@ -1,13 +1,5 @@
 package io.foreshard.executor;
 
-import io.foreshard.executor.residency.DemandedMigrations;
-import io.foreshard.executor.residency.Destinations;
-import io.foreshard.executor.publish.EventSource;
-import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.RunningTask;
-import io.foreshard.runtime.TaskState;
-import io.foreshard.runtime.Task;
-import io.foreshard.runtime.Supervisor;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
@@ -18,9 +10,12 @@ import io.foreshard.executor.customers.CustomerRequests;
 import io.foreshard.executor.customers.ItemFollower;
 import io.foreshard.executor.intake.RequestIntake;
 import io.foreshard.executor.publish.DeadLetters;
+import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.ObstaclePublisher;
 import io.foreshard.executor.publish.ShardMapPublisher;
 import io.foreshard.executor.publish.StatusPublisher;
+import io.foreshard.executor.residency.DemandedMigrations;
+import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionKeeper;
 import io.foreshard.executor.residency.PolicyEnforcer;
@@ -34,8 +29,13 @@ import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.TaskState;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
@@ -113,7 +113,8 @@ final class StartUp {
         await("a lease in etcd", () -> Optional.of(parts.plane.lease().start()));
         join(address);
         resources.add(new ControlKeys(parts.etcd).watch(changed -> parts.controls = changed));
-        supervisor.start(Task.every("default-rule", RULE_EVERY, this::refreshRule).failureMeans("the default rule may be outdated"));
+        supervisor.start(Task.every("default-rule", RULE_EVERY, this::refreshRule)
+                .failureMeans("the default rule may be outdated"));
         supervisor.start(Task.every("cancellations", CANCEL_EVERY, parts.runner::cancelAsAsked));
         supervisor.start(Task.every("clock-watch", Stores.PROBE_EVERY, parts.clocks::run));
         recover();
@@ -122,7 +123,8 @@ final class StartUp {
     }
 
     private void recover() {
-        var orphans = resources.add(new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies, supervisor.ticker()));
+        var orphans = resources.add(
+                new Recovery(parts.plane, parts.runner, parts.id, this::knowsPolicies, supervisor.ticker()));
         recovery = Optional.of(orphans);
         parts.metrics.watch(orphans);
         recoveryTask = supervisor.start(orphans.task());
@@ -226,14 +228,16 @@ final class StartUp {
             parts.runner.comply(compliance);
             parking.run();
         };
-        supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply).backingOff(Backoff.constant(COMPLY_EVERY))
+        supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply)
+                .backingOff(Backoff.constant(COMPLY_EVERY))
                 .failureMeans("migrations are not parked or checked against the policies at present"));
         Election enforcing = election(PolicyEnforcer.ELECTION);
         var sources = new FencePolicies.Sources(() -> allPolicies, () -> parts.rule, enforcing);
         parts.stores
                 .byPartition()
                 .forEach((id, store) -> store.tables()
-                        .map(tables -> new FencePolicies(id, tables, homes, sources, supervisor.ticker()).task()).ifPresent(supervisor::start));
+                        .map(tables -> new FencePolicies(id, tables, homes, sources, supervisor.ticker()).task())
+                        .ifPresent(supervisor::start));
         var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
         var destinations = new Destinations(parts.configuration, parts.stores, () -> parts.controls, inForce);
         relocate(destinations, enforcing, schemas);
@@ -243,11 +247,22 @@ final class StartUp {
     private void relocate(Destinations destinations, Election enforcing, SchemaDirectory schemas) {
         var events = new EventSource(parts.configuration.kafka(), parts.region, schemas);
         Supplier<DemandedMigrations> demands = () -> new DemandedMigrations(
-                parts.plane.map(), parts.outbox, () -> parts.limits.migrations() * parts.executors, events, parts.configuration.timeScale());
+                parts.plane.map(),
+                parts.outbox,
+                () -> parts.limits.migrations() * parts.executors,
+                events,
+                parts.configuration.timeScale());
         var enforcer = new PolicyEnforcer(
-                destinations, demands, parts.sweeper, new PolicyRegister(parts.etcd), parts.metrics, enforcing, supervisor.ticker());
+                destinations,
+                demands,
+                parts.sweeper,
+                new PolicyRegister(parts.etcd),
+                parts.metrics,
+                enforcing,
+                supervisor.ticker());
         supervisor.start(enforcer.task());
-        var keeper = new PartitionKeeper(destinations, parts.etcd, demands, election(PartitionKeeper.ELECTION), supervisor.ticker());
+        var keeper = new PartitionKeeper(
+                destinations, parts.etcd, demands, election(PartitionKeeper.ELECTION), supervisor.ticker());
         supervisor.start(keeper.task());
     }
 
@@ -259,8 +274,8 @@ final class StartUp {
         if (parts.configuration.shardMap().followItems()) {
             var keyRules = new KeyRules(parts.configuration.sidecar().keyRules());
             var follower = new ItemFollower(homes, keyRules, ready, supervisor.ticker());
-follower.tasks().forEach(supervisor::start);
-parts.reporter.listenToMoves(follower::onMoved);
+            follower.tasks().forEach(supervisor::start);
+            parts.reporter.listenToMoves(follower::onMoved);
         }
     }
 

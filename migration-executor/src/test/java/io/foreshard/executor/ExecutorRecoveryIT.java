@@ -1,6 +1,5 @@
 package io.foreshard.executor;
 
-import io.foreshard.servers.HealthChecks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +17,7 @@ import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.ChildProcess;
+import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.LogTail;
 import java.nio.file.Path;
 import java.time.Duration;

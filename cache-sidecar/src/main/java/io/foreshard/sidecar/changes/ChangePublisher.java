@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.changes;
 
-import java.util.concurrent.CompletionException;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.LimitedLog;
@@ -15,6 +14,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package io.foreshard.sidecar.command;
 
-import io.foreshard.runtime.Backoff;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.runtime.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
  * for the move. Proxies cannot pause between attempts themselves.
  */
 public final class Routes {
-
 
     /** The longest pause is 3.2 s, and the pauses before attempts 2 to 9 add up to 6.4 s. */
     private static final Backoff PAUSES = Backoff.doubling(Duration.ofMillis(25), Duration.ofMillis(3200));

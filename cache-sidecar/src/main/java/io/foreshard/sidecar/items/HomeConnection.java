@@ -32,7 +32,7 @@ final class HomeConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HomeConnection.class);
     private static final int READS_PER_CALL = 1000;
     private static final int GROUPS_PER_BATCH = 256;
-private static final String SEE_LOG = "see the sidecar's log";
+    private static final String SEE_LOG = "see the sidecar's log";
 
     /** Writes that share a call are limited to this size by {@link HomeRequest.Write#size}, because the first of them waits for the last. */
     private static final long PROMPT_BATCH_BYTES = 32 << 10;
@@ -124,9 +124,9 @@ private static final String SEE_LOG = "see the sidecar's log";
         List<HomeRequest.Read> all = new ArrayList<>();
         groups.forEach(all::addAll);
         try {
-        for (int from = 0; from < all.size(); from += READS_PER_CALL) {
-            readBatch(all.subList(from, Math.min(all.size(), from + READS_PER_CALL)));
-        }
+            for (int from = 0; from < all.size(); from += READS_PER_CALL) {
+                readBatch(all.subList(from, Math.min(all.size(), from + READS_PER_CALL)));
+            }
         } catch (Error e) {
             all.forEach(read -> homes.giveUp(read, Routing.Reason.BROKEN, SEE_LOG));
             throw e;

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.UncaughtErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

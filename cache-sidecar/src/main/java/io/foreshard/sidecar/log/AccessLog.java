@@ -1,10 +1,10 @@
 package io.foreshard.sidecar.log;
 
-import io.foreshard.runtime.Supervisor;
-import io.foreshard.runtime.RunningTask;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
@@ -70,7 +70,13 @@ public final class AccessLog implements AutoCloseable {
      * @param producer is closed by the caller, and may block the log's own thread
      * @param perSecond the maximum rate of events; further ones are dropped and counted
      */
-    public AccessLog(ReliableProducer producer, String topic, Region region, TimeScale timeScale, int perSecond, Supervisor supervisor) {
+    public AccessLog(
+            ReliableProducer producer,
+            String topic,
+            Region region,
+            TimeScale timeScale,
+            int perSecond,
+            Supervisor supervisor) {
         this.producer = producer;
         this.topic = topic;
         this.region = region;

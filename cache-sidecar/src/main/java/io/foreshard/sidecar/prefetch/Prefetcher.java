@@ -60,8 +60,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private final Surroundings around;
     private final PrefetchMetrics metrics;
     private final InstantSource clock;
-    private final ScheduledExecutorService own =
-            DaemonThreads.timer(1, DaemonThreads.named("prefetch"));
+    private final ScheduledExecutorService own = DaemonThreads.timer(1, DaemonThreads.named("prefetch"));
     private final PrefetchLedger<Key> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
     private final Map<PartitionId, Deque<Fetch>> waiting = new HashMap<>();
     private final Set<PartitionId> busy = new HashSet<>();

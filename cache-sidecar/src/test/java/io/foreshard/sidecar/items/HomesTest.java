@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.servers.Await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,6 +17,7 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.servers.Await;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

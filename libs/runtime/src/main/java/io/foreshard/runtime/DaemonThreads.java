@@ -1,14 +1,14 @@
 package io.foreshard.runtime;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Named threads that do not keep the process alive. */
 public final class DaemonThreads {

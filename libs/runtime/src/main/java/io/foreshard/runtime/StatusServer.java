@@ -1,6 +1,5 @@
 package io.foreshard.runtime;
 
-import java.util.ArrayList;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -8,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -45,7 +45,13 @@ public final class StatusServer implements AutoCloseable {
      * @param portOption for the message when the port is taken, e.g. {@code executor.port}
      * @throws IllegalStateException if it cannot listen there
      */
-    public StatusServer(String address, int port, String portOption, Supplier<String> metrics, Supervisor supervisor, Supplier<ProbeResult> ready) {
+    public StatusServer(
+            String address,
+            int port,
+            String portOption,
+            Supplier<String> metrics,
+            Supervisor supervisor,
+            Supplier<ProbeResult> ready) {
         try {
             server = HttpServer.create(new InetSocketAddress(address, port), BACKLOG);
         } catch (IOException e) {
@@ -59,12 +65,14 @@ public final class StatusServer implements AutoCloseable {
         server.createContext("/health", exchange -> probe(exchange, supervisor.health(), "ok", "broken"));
         server.createContext("/ready", exchange -> probe(exchange, ready.get(), "ready", "not ready"));
         server.createContext(
-                "/metrics", exchange -> answer(exchange, 200, TEXT, metrics.get() + supervisor.metrics() + Build.CURRENT.metric()));
+                "/metrics",
+                exchange -> answer(exchange, 200, TEXT, metrics.get() + supervisor.metrics() + Build.CURRENT.metric()));
         server.start();
     }
 
     /** The first line is one of three verdicts, and the others are its reasons. A doubt fails the probe only for a caller that asks with {@code ?strict}. */
-    private static void probe(HttpExchange exchange, ProbeResult health, String fine, String failed) throws IOException {
+    private static void probe(HttpExchange exchange, ProbeResult health, String fine, String failed)
+            throws IOException {
         boolean isFine = health.equals(ProbeResult.FINE);
         boolean strict = "strict".equals(exchange.getRequestURI().getQuery());
         List<String> lines = new ArrayList<>();

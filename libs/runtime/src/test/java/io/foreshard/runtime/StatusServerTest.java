@@ -1,7 +1,5 @@
 package io.foreshard.runtime;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,6 +13,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +26,7 @@ class StatusServerTest {
     private static final String MAX_REQUEST_TIME = "sun.net.httpserver.maxReqTime";
 
     private final Supervisor supervisor = new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
- private volatile ProbeResult found = ProbeResult.FINE;
+    private volatile ProbeResult found = ProbeResult.FINE;
     private final AtomicBoolean ready = new AtomicBoolean();
 
     @BeforeAll
@@ -40,7 +40,13 @@ class StatusServerTest {
     }
 
     private StatusServer server() {
-        return new StatusServer("127.0.0.1", 0, "executor.port", () -> "up 1\n", supervisor, () -> found.require(ready.get(), "it is starting"));
+        return new StatusServer(
+                "127.0.0.1",
+                0,
+                "executor.port",
+                () -> "up 1\n",
+                supervisor,
+                () -> found.require(ready.get(), "it is starting"));
     }
 
     private static HttpResponse<String> get(StatusServer server, String path) throws IOException, InterruptedException {
@@ -77,7 +83,8 @@ class StatusServerTest {
             ready.set(true);
             assertEquals(200, get(server, "/ready?strict").statusCode());
             found = ProbeResult.FINE.expect(false, "etcd does not answer");
-            assertEquals("degraded\netcd does not answer\n", get(server, "/ready").body());
+            assertEquals(
+                    "degraded\netcd does not answer\n", get(server, "/ready").body());
             assertEquals(200, get(server, "/ready").statusCode());
             assertEquals(503, get(server, "/ready?strict").statusCode());
         }
@@ -90,7 +97,9 @@ class StatusServerTest {
         loop.get().join();
         try (StatusServer server = server()) {
             assertEquals(503, get(server, "/health").statusCode());
-            assertEquals("broken\ntask intake has ended unexpectedly\n", get(server, "/health").body());
+            assertEquals(
+                    "broken\ntask intake has ended unexpectedly\n",
+                    get(server, "/health").body());
         }
     }
 
@@ -138,7 +147,8 @@ class StatusServerTest {
             int port = first.address().getPort();
             var failure = assertThrows(
                     IllegalStateException.class,
-                    () -> new StatusServer("127.0.0.1", port, "executor.port", () -> "", supervisor, () -> ProbeResult.FINE));
+                    () -> new StatusServer(
+                            "127.0.0.1", port, "executor.port", () -> "", supervisor, () -> ProbeResult.FINE));
             assertTrue(String.valueOf(failure.getMessage()).contains(port + ": Address already in use"));
             assertTrue(String.valueOf(failure.getMessage()).endsWith("free the port or change executor.port"));
         }

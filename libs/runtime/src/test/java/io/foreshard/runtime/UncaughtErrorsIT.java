@@ -16,7 +16,8 @@ class UncaughtErrorsIT {
     @CsvSource({"thread, 3", "timer, 3", "task, 3", "loop, 3", "exception, 0"})
     void anErrorEndsTheProcessWhereverItStrikes(String place, int exitCode) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), Program.class.getName(), place)
+        Process process = new ProcessBuilder(
+                        java, "-cp", System.getProperty("java.class.path"), Program.class.getName(), place)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -38,7 +39,8 @@ class UncaughtErrorsIT {
             Supervisor supervisor = new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
             switch (arguments[0]) {
                 case "thread" -> DaemonThreads.start("failing", Program::throwError);
-                case "timer" -> DaemonThreads.timer(1, DaemonThreads.named("failing")).execute(Program::throwError);
+                case "timer" ->
+                    DaemonThreads.timer(1, DaemonThreads.named("failing")).execute(Program::throwError);
                 case "task" -> supervisor.start(Task.every("failing", Duration.ofSeconds(1), Program::throwError));
                 case "loop" -> supervisor.startLoop("failing", Program::throwException);
                 default -> {

@@ -1,11 +1,6 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.executor.publish.EventSource;
-import java.util.Optional;
-import io.foreshard.runtime.RunningTask;
-import io.foreshard.runtime.Supervisor;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
@@ -14,12 +9,17 @@ import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.WatchedKeys;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.topics.TopicHandler;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -64,7 +64,11 @@ public final class CustomerMover implements AutoCloseable {
     private volatile Optional<RunningTask> task = Optional.empty();
 
     public CustomerMover(
-            CustomerHomes homes, Election election, Outbox outbox, MigrationReporter reporter, EventSource eventSource) {
+            CustomerHomes homes,
+            Election election,
+            Outbox outbox,
+            MigrationReporter reporter,
+            EventSource eventSource) {
         this.homes = homes;
         this.election = election;
         this.outbox = outbox;
@@ -124,8 +128,7 @@ public final class CustomerMover implements AutoCloseable {
                     .filter(move -> !moving.containsKey(move.customerId()))
                     .sorted(Comparator.comparing(Move::deadline))
                     .limit(MAX_MOVING - moving.size())
-                    .forEach(move -> moving.put(
-                            move.customerId(), new CustomerMove(move, homes, outbox, reporter)));
+                    .forEach(move -> moving.put(move.customerId(), new CustomerMove(move, homes, outbox, reporter)));
         }
         for (CustomerMove move : moving.values()) {
             if (move.isDue() && advancing.add(move)) {

@@ -1,8 +1,5 @@
 package io.foreshard.executor.customers;
 
-import java.util.stream.IntStream;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -14,6 +11,8 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ public final class ItemFollower {
     private final CustomerHomes homes;
     private final KeyRules keyRules;
     private final BooleanSupplier ready;
-private final Ticker ticker;
+    private final Ticker ticker;
 
     /** By customer, in the order in which they are due. */
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
@@ -102,7 +102,9 @@ private final Ticker ticker;
         Map<String, MigrationRecord> due = new HashMap<>();
         long now = ticker.nanos();
         for (Map.Entry<String, Waiting> one : waiting.entrySet()) {
-            if (due.size() == batchSize || one.getValue().dueNanos() - now > 0 || Thread.currentThread().isInterrupted()) {
+            if (due.size() == batchSize
+                    || one.getValue().dueNanos() - now > 0
+                    || Thread.currentThread().isInterrupted()) {
                 break;
             }
             due.put(one.getKey(), one.getValue().moved());
@@ -167,6 +169,4 @@ private final Ticker ticker;
         return customer.values().size() == 1
                 && !keyRules.map(key.database(), key.name().array()).local();
     }
-
-
 }

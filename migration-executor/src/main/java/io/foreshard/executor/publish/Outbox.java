@@ -1,9 +1,9 @@
 package io.foreshard.executor.publish;
 
-import io.foreshard.runtime.Supervisor;
-import io.foreshard.runtime.RunningTask;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.ProducerSettings;

@@ -1,10 +1,10 @@
 package io.foreshard.executor.publish;
 
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.ShardMapFeed;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -46,7 +46,7 @@ public final class ShardMapPublisher {
         this.client = client;
         this.election = election;
         this.outbox = outbox;
-this.ticker = ticker;
+        this.ticker = ticker;
     }
 
     /** One round of the task lasts for as long as this executor is elected and no server fails. */
@@ -85,8 +85,7 @@ this.ticker = ticker;
         return isRemoval ? CompletableFuture.allOf(sent, outbox.send(Topic.SHARD_MAP, key, null)) : sent;
     }
 
-    private void send(List<io.foreshard.partitions.etcd.ShardMapChange> changes)
-            throws InterruptedException {
+    private void send(List<io.foreshard.partitions.etcd.ShardMapChange> changes) throws InterruptedException {
         CompletableFuture<?>[] sent =
                 changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {

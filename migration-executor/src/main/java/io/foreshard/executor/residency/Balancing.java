@@ -1,10 +1,5 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.runtime.Ticker;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.etcd.EtcdClient;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -18,10 +13,13 @@ import io.foreshard.core.store.Role;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
+import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.partitions.etcd.ParkedRecords;
+import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
@@ -32,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,14 +62,20 @@ final class Balancing {
     private boolean awaitsOldCopies;
     private long dueAtNanos;
 
-    Balancing(Destinations destinations, EtcdClient etcd, Supplier<DemandedMigrations> migrations, BooleanSupplier elected, Ticker ticker, PartitionConfiguration partition) {
+    Balancing(
+            Destinations destinations,
+            EtcdClient etcd,
+            Supplier<DemandedMigrations> migrations,
+            BooleanSupplier elected,
+            Ticker ticker,
+            PartitionConfiguration partition) {
         this.destinations = destinations;
-this.etcd = etcd;
-this.migrations = migrations;
-this.elected = elected;
-this.ticker = ticker;
+        this.etcd = etcd;
+        this.migrations = migrations;
+        this.elected = elected;
+        this.ticker = ticker;
         this.partition = partition;
-this.dueAtNanos = ticker.nanos();
+        this.dueAtNanos = ticker.nanos();
         this.store = Objects.requireNonNull(destinations.stores().byPartition().get(partition.id()));
     }
 
@@ -102,7 +108,8 @@ this.dueAtNanos = ticker.nanos();
     }
 
     private long usable(PartitionConfiguration one) {
-        return (long) (one.capacityBytes() * destinations.configuration().planner().capacityHeadroom());
+        return (long)
+                (one.capacityBytes() * destinations.configuration().planner().capacityHeadroom());
     }
 
     private boolean hasOldCopies() {
@@ -134,7 +141,10 @@ this.dueAtNanos = ticker.nanos();
                     .map(listed -> listed.item().customerId())
                     .distinct()
                     .toList()) {
-                if (left <= 0 || chosen.size() == MAX_CUSTOMERS_PER_ROUND || !elected.getAsBoolean() || !hasRoom(arriving)) {
+                if (left <= 0
+                        || chosen.size() == MAX_CUSTOMERS_PER_ROUND
+                        || !elected.getAsBoolean()
+                        || !hasRoom(arriving)) {
                     return plan;
                 }
                 Map<ItemId, Long> sizes = chosen.contains(customer) ? Map.of() : movable(customer);
@@ -185,7 +195,8 @@ this.dueAtNanos = ticker.nanos();
         }
         boolean stays = destinations.configuration().controlGroup().contains(customer)
                 || sizes.keySet().stream()
-                        .anyMatch(item -> destinations.policyOf(item)
+                        .anyMatch(item -> destinations
+                                .policyOf(item)
                                 .filter(OperatorPolicy::excluded)
                                 .isPresent());
         return stays ? Map.of() : sizes;
@@ -204,9 +215,8 @@ this.dueAtNanos = ticker.nanos();
         });
         List<PartitionId> able = destinations.configuration().toTopology().partitionsIn(partition.region()).stream()
                 .filter(other -> !other.equals(partition.id()))
-                .filter(other -> items.stream()
-                        .allMatch(item ->
-                                afterwards.accepts(other, item, destinations.policyOf(item))))
+                .filter(other ->
+                        items.stream().allMatch(item -> afterwards.accepts(other, item, destinations.policyOf(item))))
                 .toList();
         return afterwards.emptiest(able, new ItemId("any", ItemId.WHOLE_CUSTOMER), Optional.empty());
     }
@@ -221,7 +231,8 @@ this.dueAtNanos = ticker.nanos();
                 partition.region());
         var demand = new DemandedMigrations.Demand(
                 ID_PREFIX, RequestTrigger.OPERATOR, partition.id() + " is over its capacity");
-        try (Departures departures = new Departures(destinations, etcd, migrations.get(), partition.id(), demand, elected)) {
+        try (Departures departures =
+                new Departures(destinations, etcd, migrations.get(), partition.id(), demand, elected)) {
             departures.move(customers, item -> Optional.ofNullable(plan.get(item)), () -> {});
             List<String> obstacles = departures.obstacles(1);
             if (!obstacles.isEmpty()) {

@@ -1,16 +1,15 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.executor.publish.EventSource;
-import io.foreshard.executor.publish.Outbox;
-import java.util.function.IntSupplier;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.MigrationProtocol;
+import io.foreshard.executor.publish.EventSource;
+import io.foreshard.executor.publish.Outbox;
 import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -33,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * The migrations that an executor itself demands: requests them on the topic that all executors share, and counts them as under way until an event says how they
@@ -81,12 +81,13 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
      *
      * @param capacity how many migrations all executors together work on at a time
      */
-    public DemandedMigrations(ShardMap map, Outbox outbox, IntSupplier capacity, EventSource eventSource, TimeScale timeScale) {
-this.map = map;
-this.outbox = outbox;
-this.capacity = capacity;
-this.timeScale = timeScale;
-this.events = eventSource.follower(this);
+    public DemandedMigrations(
+            ShardMap map, Outbox outbox, IntSupplier capacity, EventSource eventSource, TimeScale timeScale) {
+        this.map = map;
+        this.outbox = outbox;
+        this.capacity = capacity;
+        this.timeScale = timeScale;
+        this.events = eventSource.follower(this);
         this.follower = DaemonThreads.start("demanded-events", events);
     }
 
@@ -97,10 +98,7 @@ this.events = eventSource.follower(this);
 
     /** Waits until a further request is within the share of the executors' limit; returns false once the caller no longer continues. */
     boolean awaitRoom(BooleanSupplier continues) throws InterruptedException {
-        return await(
-                Math.max(1, (int)
-                        (SHARE * capacity.getAsInt())),
-                continues);
+        return await(Math.max(1, (int) (SHARE * capacity.getAsInt())), continues);
     }
 
     /** Waits until all have committed or failed, for as long as the caller continues. */
@@ -154,8 +152,7 @@ this.events = eventSource.follower(this);
             }
             MigrationRequest request = request(id, item, home, target, demand);
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
-            var unused = outbox
-                    .send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
+            var unused = outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
                     .whenComplete((sent, failure) -> {
                         if (failure != null) {
                             failed(id, "Kafka did not take the request");

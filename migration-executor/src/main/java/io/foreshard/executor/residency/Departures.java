@@ -47,10 +47,16 @@ final class Departures implements AutoCloseable {
     private final AtomicLong handedOver = new AtomicLong();
 
     /** @param migrations is closed together with this */
-    Departures(Destinations destinations, EtcdClient etcd, DemandedMigrations migrations, PartitionId source, DemandedMigrations.Demand demand, BooleanSupplier continues) {
+    Departures(
+            Destinations destinations,
+            EtcdClient etcd,
+            DemandedMigrations migrations,
+            PartitionId source,
+            DemandedMigrations.Demand demand,
+            BooleanSupplier continues) {
         this.destinations = destinations;
-this.etcd = etcd;
-this.map = new ShardMap(etcd);
+        this.etcd = etcd;
+        this.map = new ShardMap(etcd);
         this.source = source;
         this.demand = demand;
         this.continues = continues;
@@ -143,8 +149,7 @@ this.map = new ShardMap(etcd);
 
     private Optional<PartitionId> target(ItemId item, Function<ItemId, Optional<PartitionId>> targetOf) {
         Optional<PartitionId> target = targetOf.apply(item);
-        if (target.isPresent()
-                && destinations.isBlocked(item, source, target.get())) {
+        if (target.isPresent() && destinations.isBlocked(item, source, target.get())) {
             note("an operator has paused or held migrations");
             return Optional.empty();
         }

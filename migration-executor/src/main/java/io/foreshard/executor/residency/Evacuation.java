@@ -1,22 +1,20 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.runtime.Ticker;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.etcd.EtcdClient;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import io.foreshard.runtime.Backoff;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
+import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.partitions.etcd.Evacuations.Progress;
 import io.foreshard.partitions.etcd.Evacuations.Residents;
+import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.partitions.residency.RuleHandover;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
@@ -24,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,14 +59,20 @@ final class Evacuation {
     private long leftAtStart;
     private List<String> lastObstacles = List.of();
 
-    Evacuation(Destinations destinations, EtcdClient etcd, Supplier<DemandedMigrations> migrations, BooleanSupplier elected, Ticker ticker, PartitionId partition) {
+    Evacuation(
+            Destinations destinations,
+            EtcdClient etcd,
+            Supplier<DemandedMigrations> migrations,
+            BooleanSupplier elected,
+            Ticker ticker,
+            PartitionId partition) {
         this.destinations = destinations;
-this.etcd = etcd;
-this.migrations = migrations;
-this.elected = elected;
-this.ticker = ticker;
+        this.etcd = etcd;
+        this.migrations = migrations;
+        this.elected = elected;
+        this.ticker = ticker;
         this.partition = partition;
-this.dueAtNanos = ticker.nanos();
+        this.dueAtNanos = ticker.nanos();
         this.evacuations = new Evacuations(etcd);
     }
 
@@ -137,7 +143,8 @@ this.dueAtNanos = ticker.nanos();
         // The trigger of policies also moves the control group and excluded items, which cannot stay either.
         var demand =
                 new DemandedMigrations.Demand("evacuation-", RequestTrigger.POLICY, partition + " is being evacuated");
-        try (Departures departures = new Departures(destinations, etcd, migrations.get(), partition, demand, this::isWanted)) {
+        try (Departures departures =
+                new Departures(destinations, etcd, migrations.get(), partition, demand, this::isWanted)) {
             departures.move(
                     residents.first(),
                     item -> targetOf(item, departures),
@@ -163,7 +170,8 @@ this.dueAtNanos = ticker.nanos();
             return nearest;
         }
         PartitionId own = new ShardMap(etcd).homeOfCustomer(item.customerId()).partition();
-        return places.accepts(own, item, policy) && destinations.regionOf(own).equals(destinations.regionOf(nearest.get()))
+        return places.accepts(own, item, policy)
+                        && destinations.regionOf(own).equals(destinations.regionOf(nearest.get()))
                 ? Optional.of(own)
                 : nearest;
     }

@@ -1,8 +1,5 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Glob;
 import io.foreshard.core.PartitionId;
@@ -11,6 +8,9 @@ import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.etcd.Election;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +31,7 @@ public final class FencePolicies {
     private final TableCustomers tables;
     private final AllowedHomes homes;
     private final Sources sources;
-private final Ticker ticker;
+    private final Ticker ticker;
     private Set<OperatorPolicy> writtenPolicies = Set.of();
     private Set<String> writtenGroups = Set.of();
     private long repeatAtNanos;
@@ -46,13 +46,14 @@ private final Ticker ticker;
             Supplier<Optional<DefaultRule>> rule,
             Election election) {}
 
-    public FencePolicies(PartitionId partition, TableCustomers tables, AllowedHomes homes, Sources sources, Ticker ticker) {
+    public FencePolicies(
+            PartitionId partition, TableCustomers tables, AllowedHomes homes, Sources sources, Ticker ticker) {
         this.partition = partition;
         this.tables = tables;
         this.homes = homes;
         this.sources = sources;
-this.ticker = ticker;
-this.repeatAtNanos = ticker.nanos();
+        this.ticker = ticker;
+        this.repeatAtNanos = ticker.nanos();
     }
 
     /** Its pause does not grow during an outage, because a partition that is back accepts rows immediately. */
@@ -64,14 +65,14 @@ this.repeatAtNanos = ticker.nanos();
     }
 
     private void runRound() {
-            Set<String> groups = sources.rule()
-                    .get()
-                    .map(rule -> Set.copyOf(rule.tableGroups().keySet()))
-                    .orElse(Set.of());
-            sources.policies()
-                    .get()
-                    .filter(policies -> isDue(policies, groups))
-                    .ifPresent(policies -> write(policies, groups));
+        Set<String> groups = sources.rule()
+                .get()
+                .map(rule -> Set.copyOf(rule.tableGroups().keySet()))
+                .orElse(Set.of());
+        sources.policies()
+                .get()
+                .filter(policies -> isDue(policies, groups))
+                .ifPresent(policies -> write(policies, groups));
     }
 
     private boolean isDue(Set<OperatorPolicy> policies, Set<String> groups) {

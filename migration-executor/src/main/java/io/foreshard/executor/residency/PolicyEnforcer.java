@@ -1,9 +1,5 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.runtime.Leadership;
-import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
@@ -16,7 +12,11 @@ import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.partitions.residency.Violation;
 import io.foreshard.partitions.residency.ViolationScan;
 import io.foreshard.partitions.residency.ViolationScan.Findings;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
 import java.util.List;
@@ -78,17 +78,24 @@ public final class PolicyEnforcer {
      * @param demands opens the migrations of one look
      * @param register learns of policies that were published without it
      */
-    public PolicyEnforcer(Destinations destinations, Supplier<DemandedMigrations> demands, OldCopySweeper sweeper, PolicyRegister register, ExecutorMetrics metrics, Leadership election, Ticker ticker) {
-this.homes = new AllowedHomes(destinations.configuration().toTopology());
-this.policies = destinations.policies();
-this.destinations = destinations;
-this.demands = demands;
-this.sweeper = sweeper;
-this.register = register;
-this.metrics = metrics;
-this.election = election;
-this.ticker = ticker;
-}
+    public PolicyEnforcer(
+            Destinations destinations,
+            Supplier<DemandedMigrations> demands,
+            OldCopySweeper sweeper,
+            PolicyRegister register,
+            ExecutorMetrics metrics,
+            Leadership election,
+            Ticker ticker) {
+        this.homes = new AllowedHomes(destinations.configuration().toTopology());
+        this.policies = destinations.policies();
+        this.destinations = destinations;
+        this.demands = demands;
+        this.sweeper = sweeper;
+        this.register = register;
+        this.metrics = metrics;
+        this.election = election;
+        this.ticker = ticker;
+    }
 
     /** Returns the task that looks for violations and has them migrated. */
     public Task task() {

@@ -71,8 +71,7 @@ public final class MigrationRunner implements AutoCloseable {
     private final ControlPlane plane;
     private final Limits limits;
     private final Conflicts conflicts;
-    private final ScheduledThreadPoolExecutor timer =
-            DaemonThreads.timer(2, DaemonThreads.named("executor-timer"));
+    private final ScheduledThreadPoolExecutor timer = DaemonThreads.timer(2, DaemonThreads.named("executor-timer"));
     private final RunnerContext context;
 
     public MigrationRunner(

@@ -1,7 +1,5 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import com.google.common.collect.Lists;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -9,6 +7,8 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.ParkedRecords;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,13 +52,14 @@ public final class OldCopySweeper {
     /** @param evacuating whether a partition is being emptied, so that its old copies have no cooldown */
     public record Partitions(Topology topology, Stores stores, Predicate<PartitionId> evacuating) {}
 
-    public OldCopySweeper(ControlPlane plane, MigrationRunner runner, Election election, Partitions partitions, Ticker ticker) {
+    public OldCopySweeper(
+            ControlPlane plane, MigrationRunner runner, Election election, Partitions partitions, Ticker ticker) {
         this.plane = plane;
         this.runner = runner;
         this.election = election;
         this.partitions = partitions;
-this.ticker = ticker;
-this.countDueNanos = ticker.nanos();
+        this.ticker = ticker;
+        this.countDueNanos = ticker.nanos();
     }
 
     /** Returns how many migrations were parked a few seconds ago, or 0 unless this executor is elected. */

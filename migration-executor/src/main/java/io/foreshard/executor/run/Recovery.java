@@ -1,15 +1,15 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Task;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.partitions.etcd.SessionLease;
+import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -63,8 +63,13 @@ public final class Recovery implements AutoCloseable {
      * @param executor the name under which this process holds locks
      * @param policiesAreKnown while this is false, a migration before its freeze is not taken over, because a policy may forbid its target
      */
-    public Recovery(ControlPlane plane, MigrationRunner runner, String executor, BooleanSupplier policiesAreKnown, Ticker ticker) {
-this.ticker = ticker;
+    public Recovery(
+            ControlPlane plane,
+            MigrationRunner runner,
+            String executor,
+            BooleanSupplier policiesAreKnown,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.plane = plane;
         this.runner = runner;
         this.executor = executor;
@@ -154,8 +159,8 @@ this.ticker = ticker;
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Error error) {
-throw error;
-}
+                throw error;
+            }
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
     }

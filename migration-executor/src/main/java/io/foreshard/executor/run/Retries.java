@@ -1,9 +1,9 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.runtime.Backoff;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
+import io.foreshard.runtime.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -20,7 +20,6 @@ final class Retries {
 
     /** A refused deletion needs an operator, and each try may be expensive for the store. */
     private static final Backoff BACKOFF_OF_REFUSED_DELETION = Backoff.doubling(FIRST_BACKOFF, Duration.ofMinutes(1));
-
 
     /** A transient failure counts as an obstacle once it has happened this often in a row. */
     private static final int FAILURES_OF_AN_OBSTACLE = 5;

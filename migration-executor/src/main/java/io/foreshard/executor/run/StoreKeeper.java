@@ -1,9 +1,9 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Task;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;

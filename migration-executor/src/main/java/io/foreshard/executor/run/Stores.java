@@ -1,13 +1,13 @@
 package io.foreshard.executor.run;
 
-import java.util.List;
-import io.foreshard.runtime.Task;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Task;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,14 +1,14 @@
 package io.foreshard.executor.publish;
 
-import io.foreshard.runtime.Ticker;
-import io.foreshard.runtime.Resources;
-import io.foreshard.runtime.Supervisor;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.KafkaConfiguration.SaslMechanism;
 import io.foreshard.configuration.KafkaConfiguration.SecurityProtocol;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.KafkaOptions;
@@ -100,6 +100,6 @@ class OutboxIT {
     }
 
     private static Supervisor supervisor() {
- return new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
-}
+        return new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
+    }
 }

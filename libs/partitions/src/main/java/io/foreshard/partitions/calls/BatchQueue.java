@@ -1,7 +1,7 @@
 package io.foreshard.partitions.calls;
 
-import io.foreshard.runtime.UncaughtErrors;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.UncaughtErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -192,8 +192,8 @@ public final class BatchQueue<C, R> implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             batch.forEach(call -> call.answer().completeExceptionally(e));
             if (e instanceof Error error) {
- UncaughtErrors.report(error);
-}
+                UncaughtErrors.report(error);
+            }
         }
     }
 

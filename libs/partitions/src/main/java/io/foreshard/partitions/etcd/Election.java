@@ -1,10 +1,10 @@
 package io.foreshard.partitions.etcd;
 
-import io.foreshard.runtime.Leadership;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
+import io.foreshard.runtime.Leadership;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -70,8 +70,8 @@ public final class EtcdClient implements AutoCloseable {
         this.failures = new EtcdFailures(
                 options.endpoints().stream().map(Object::toString).collect(Collectors.joining(",")));
         AtomicInteger threads = new AtomicInteger();
-        this.executor = DaemonThreads.timer(
-                THREADS, task -> DaemonThreads.of(THREAD_NAME + threads.incrementAndGet(), task));
+        this.executor =
+                DaemonThreads.timer(THREADS, task -> DaemonThreads.of(THREAD_NAME + threads.incrementAndGet(), task));
         this.channel = new EtcdChannel(options);
     }
 

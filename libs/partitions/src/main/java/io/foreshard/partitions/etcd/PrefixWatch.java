@@ -1,11 +1,11 @@
 package io.foreshard.partitions.etcd;
 
-import io.foreshard.runtime.Backoff;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.foreshard.partitions.etcd.ControlPlaneException.Code;
+import io.foreshard.runtime.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
