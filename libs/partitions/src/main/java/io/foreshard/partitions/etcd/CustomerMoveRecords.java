@@ -79,9 +79,7 @@ public final class CustomerMoveRecords {
 
     /** Whether all running executors move whole customers. One of an earlier release takes such a request for that of an item named {@code *}. */
     public boolean areSupported() {
-        return client.list(keys.members()).stream()
-                .allMatch(member -> Json.read(
-                        member, node -> node.path(Membership.MOVES_CUSTOMERS).asBoolean()));
+        return Membership.allSupport(client, ProtocolLevel.CUSTOMER_MOVES);
     }
 
     private static ByteSequence encode(Move move) {

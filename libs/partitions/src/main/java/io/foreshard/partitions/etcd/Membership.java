@@ -1,5 +1,7 @@
 package io.foreshard.partitions.etcd;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
 import java.time.Duration;
@@ -14,8 +16,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Membership implements AutoCloseable {
 
-    /** The field by which a member declares that it moves whole customers. */
-    static final String MOVES_CUSTOMERS = "movesCustomers";
+    private static final String LEVEL = "protocolLevel";
+
+    /** Release 0.3 reads and writes this flag instead of a level. */
+    private static final String MOVES_CUSTOMERS = "movesCustomers";
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -50,6 +54,34 @@ public final class Membership implements AutoCloseable {
                 .toList();
     }
 
+    /**
+     * Whether no executor that is alive now has a lower level than this.
+     *
+     * @throws ControlPlaneException if etcd does not answer, or the key of a member cannot be read
+     */
+    public static boolean allSupport(EtcdClient client, ProtocolLevel needed) {
+        return client.list(client.keys().members()).stream()
+                .allMatch(member -> Json.read(member, Membership::levelOf) >= needed.number());
+    }
+
+    /** Returns a number, because a later release may declare a level that this one has no name for. */
+    private static long levelOf(JsonNode member) {
+        if (member.has(LEVEL)) {
+            return Json.number(member, LEVEL);
+        }
+        return (member.path(MOVES_CUSTOMERS).asBoolean() ? ProtocolLevel.CUSTOMER_MOVES : ProtocolLevel.ITEM_MOVES)
+                .number();
+    }
+
+    static ObjectNode encode(Member self) {
+        return Json.object()
+                .put("id", self.id())
+                .put("address", self.address())
+                .put("since", self.since())
+                .put(LEVEL, ProtocolLevel.CURRENT.number())
+                .put(MOVES_CUSTOMERS, true);
+    }
+
     private static Member decode(KeyValue stored) {
         return Json.read(
                 stored,
@@ -72,14 +104,7 @@ public final class Membership implements AutoCloseable {
     }
 
     private void write(long leaseId, Member self) {
-        Op put = Ops.putUnderLease(
-                client.keys().members() + self.id(),
-                Json.bytes(Json.object()
-                        .put("id", self.id())
-                        .put("address", self.address())
-                        .put("since", self.since())
-                        .put(MOVES_CUSTOMERS, true)),
-                leaseId);
+        Op put = Ops.putUnderLease(client.keys().members() + self.id(), Json.bytes(encode(self)), leaseId);
         EtcdClient.whenDone(
                 client.transact("join the executors as " + self.id(), List.of(), List.of(put), List.of()),
                 answer -> LOG.info("executor {} has joined", self.id()),
