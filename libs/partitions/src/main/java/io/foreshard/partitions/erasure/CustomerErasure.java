@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -150,6 +151,7 @@ public final class CustomerErasure {
 
     /** Gives the customer, which is empty now, one home at a new epoch in all stores. */
     public void openStores() throws InterruptedException {
+        requireHomesStay();
         if (scope.items().isPresent()) {
             setHome(closure.reopened(scope.items().get()));
         }
@@ -158,6 +160,18 @@ public final class CustomerErasure {
             Home home = closure.reopened(group.getValue());
             for (var one : tables.getOrDefault(item, Map.of()).entrySet()) {
                 require(one.getKey(), () -> one.getValue().open(item, closure.epoch(), home));
+            }
+        }
+    }
+
+    /** An evacuation does not see a closed customer, so it may have reported the partition as empty. An open store would accept writes there again. */
+    private void requireHomesStay() {
+        for (PartitionId leaving : new ControlKeys(etcd).read().evacuating()) {
+            if (scope.items().equals(Optional.of(leaving)) || scope.groups().containsValue(leaving)) {
+                throw new StoreException(
+                        StoreException.Code.OVERLOADED,
+                        "an evacuation of its home " + leaving + " has begun meanwhile",
+                        null);
             }
         }
     }
