@@ -317,9 +317,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public List<String> warnings() {
-        return pool.read(connection -> Stream.concat(
-                        Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)).stream(),
-                        PostgresStandbys.warnings(connection).stream())
+        return pool.read(connection -> Stream.of(
+                        Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)),
+                        PostgresStandbys.warnings(connection),
+                        PostgresSchema.warnings(connection))
+                .flatMap(List::stream)
                 .toList());
     }
 

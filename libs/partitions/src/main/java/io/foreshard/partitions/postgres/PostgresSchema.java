@@ -1,29 +1,27 @@
 package io.foreshard.partitions.postgres;
 
-import com.google.common.io.Resources;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.codec.RuleText;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.foreshard.partitions.postgres.VersionedSql.State;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates what the store needs, once, and hands over the default rule. All of it in one transaction under one lock, so
+ * Creates what the store needs or updates it, and hands over the default rule. All of it in one transaction under one lock, so
  * any number of processes may try at the same time.
  */
 record PostgresSchema(PartitionId id) {
 
-    /** Of this program. A store with a higher one was written by a newer release. */
+    /** Every release refuses a store with another version. Steps and revisions leave it as it is, so that earlier releases still open the store. */
     static final int VERSION = 3;
 
     /** Serializes every change of the rule with the writes that were judged by it. */
@@ -31,8 +29,15 @@ record PostgresSchema(PartitionId id) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSchema.class);
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
-    private static final String BATCH_FUNCTIONS = "batch-3.sql";
-    private static final List<String> SCRIPTS = List.of("schema-3.sql", "mutation-3.sql", "command-3.sql");
+
+    /** Raise this with every change of a function. */
+    private static final int REVISION = 1;
+
+    static final VersionedSql SQL = new VersionedSql(
+            new VersionedSql.Schema("foreshard", "partition", 1, "number_change"),
+            scripts("step-1.sql"),
+            REVISION,
+            String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql")));
 
     /** Returns the rule that the store goes by now. */
     DefaultRule initialize(Connection connection, DefaultRule given) throws SQLException {
@@ -45,7 +50,7 @@ record PostgresSchema(PartitionId id) {
                 throw broken("has schema version " + version + "; expected " + VERSION
                         + ": run the release that wrote it, or a newer one");
             }
-            addBatchFunctions(connection);
+            update(connection);
             return takeOver(connection, given);
         });
     }
@@ -90,9 +95,7 @@ record PostgresSchema(PartitionId id) {
     }
 
     private void create(Connection connection, DefaultRule given) throws SQLException {
-        for (String script : SCRIPTS) {
-            Statements.run(connection, resource(script));
-        }
+        install(connection);
         Statements.run(connection, "INSERT INTO foreshard.schema_version VALUES (" + VERSION + ")");
         Statements.call(
                 connection,
@@ -102,21 +105,38 @@ record PostgresSchema(PartitionId id) {
                 RuleText.partitions(given));
     }
 
-    /** To a store that an older release of the same schema has made. */
-    private void addBatchFunctions(Connection connection) throws SQLException {
-        if (holds(connection, "to_regproc('foreshard.number_change') IS NOT NULL")) {
+    /** The services' role may own nothing, and then has to work with what is there. */
+    private void update(Connection connection) throws SQLException {
+        State state = SQL.state(connection);
+        if (state == State.CURRENT || state == State.LATER) {
             return;
         }
-        if (holds(
-                connection,
-                "has_schema_privilege('foreshard', 'CREATE') AND current_setting('transaction_read_only') = 'off'")) {
-            Statements.run(connection, resource(BATCH_FUNCTIONS));
+        if (SQL.mayUpdate(connection)) {
+            install(connection);
+            LOG.info("partition {} gets revision {} of the functions", id, REVISION);
         } else {
-            LOG.warn(
-                    "partition {} takes the writes of a pipeline one at a time: it lacks functions of this release, and"
-                            + " its user may not create them; start once with a user who may",
-                    id);
+            warning(state).ifPresent(warning -> LOG.warn("partition {} {}", id, warning));
         }
+    }
+
+    private static void install(Connection connection) throws SQLException {
+        Statements.run(connection, SQL.stepsScript() + SQL.functionsScript());
+    }
+
+    /** Reports a store that was initialized and lacks SQL of this release. */
+    static List<String> warnings(Connection connection) throws SQLException {
+        return holds(connection, "to_regnamespace('foreshard') IS NOT NULL")
+                ? warning(SQL.state(connection)).stream().toList()
+                : List.of();
+    }
+
+    private static Optional<String> warning(State state) {
+        String remedy = "; run foreshard init as the role that owns the tables and functions of the schema foreshard";
+        return switch (state) {
+            case EARLIER -> Optional.of("lacks SQL of this release" + remedy);
+            case CHANGED -> Optional.of("has functions that differ from those of this release" + remedy);
+            case UNRECORDED, CURRENT, LATER -> Optional.empty();
+        };
     }
 
     private static boolean holds(Connection connection, String condition) throws SQLException {
@@ -141,11 +161,9 @@ record PostgresSchema(PartitionId id) {
         return new StoreException(Code.BROKEN, "partition " + id + " " + what, null);
     }
 
-    private static String resource(String name) {
-        try {
-            return Resources.toString(Resources.getResource(PostgresSchema.class, name), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static List<String> scripts(String... names) {
+        return Stream.of(names)
+                .map(name -> VersionedSql.resource(PostgresSchema.class, name))
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.partitions.postgres.VersionedSql;
 import io.foreshard.runtime.LimitedLog;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 final class GroupCustomers implements TableCustomers {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupCustomers.class);
-    private static final String IS_CURRENT = "SELECT to_regproc('foreshard_tables.close_group') IS NOT NULL";
     private static final String RESTRICT = """
             UPDATE foreshard_tables.table_group g SET patterns = n.patterns, forbids = n.forbids
             FROM (SELECT nullif(?::text[], '{}'), nullif(?::boolean[], '{}')) n (patterns, forbids)
@@ -76,7 +76,9 @@ final class GroupCustomers implements TableCustomers {
                 throw new SignUpRefusedException("'" + item.customerId() + "' is no customer of " + item.itemId()
                         + ": the key column has the type " + keyType(item.itemId()));
             }
-            throw e.code().isRetryable() || isCurrent() ? e : new SignUpRefusedException(outdatedFence(item.itemId()));
+            throw e.code().isRetryable() || hasFunctions()
+                    ? e
+                    : new SignUpRefusedException(outdatedFence(item.itemId()));
         }
     }
 
@@ -87,7 +89,7 @@ final class GroupCustomers implements TableCustomers {
     @Override
     public void restrict(String group, List<Rule> rules) {
         List<Rule> effective = rules.stream().anyMatch(Rule::forbidden) ? rules : List.of();
-        if (isCurrent()) {
+        if (hasFunctions()) {
             String[] patterns =
                     effective.stream().map(rule -> rule.customers().toLike()).toArray(String[]::new);
             Boolean[] forbids = effective.stream().map(Rule::forbidden).toArray(Boolean[]::new);
@@ -99,7 +101,7 @@ final class GroupCustomers implements TableCustomers {
 
     @Override
     public void pin(String group, long epoch, Consumer<Map<String, OptionalLong>> pages) {
-        if (!isCurrent()) {
+        if (!hasFunctions()) {
             throw outdated(group);
         }
         Optional<String> recorded = Optional.of("");
@@ -185,7 +187,7 @@ final class GroupCustomers implements TableCustomers {
         if (System.nanoTime() - measureAtNanos >= 0) {
             measureAtNanos = System.nanoTime() + MEASURE_EVERY.toNanos();
             try {
-                bytes = isCurrent() ? measure() : 0;
+                bytes = hasFunctions() ? measure() : 0;
                 failures.recovered();
             } catch (StoreException e) {
                 failures.warn("the size of the table groups stays as it was last measured: {}", e.getMessage());
@@ -199,8 +201,9 @@ final class GroupCustomers implements TableCustomers {
                 Statements.one(connection, "SELECT foreshard_tables.size(?)", row -> row.getLong(1), SAMPLED_PAGES));
     }
 
-    private boolean isCurrent() {
-        return pool.read(connection -> Statements.one(connection, IS_CURRENT, row -> row.getBoolean(1)));
+    /** It does not ask for the latest revision, since policies have to reach the fence in the middle of an upgrade too. */
+    private boolean hasFunctions() {
+        return pool.read(connection -> Scripts.SQL.hasRevision(connection, VersionedSql.FIRST_REVISION));
     }
 
     private StoreException outdated(String group) {

@@ -1,9 +1,7 @@
 package io.foreshard.partitions.tables;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.foreshard.partitions.postgres.VersionedSql;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,10 +21,20 @@ final class Scripts {
             $$;
             """;
 
+    /** Raise this with every change of a function. */
+    private static final int REVISION = 1;
+
+    /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
+    static final VersionedSql SQL = new VersionedSql(
+            new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
+            List.of(resource("step-1.sql")),
+            REVISION,
+            functions());
+
     private Scripts() {}
 
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
-    static String functions() {
+    private static String functions() {
         return Stream.of(
                         "fence",
                         "catalog",
@@ -54,13 +62,6 @@ final class Scripts {
     }
 
     static String resource(String name) {
-        try (InputStream script = Scripts.class.getResourceAsStream(name)) {
-            if (script == null) {
-                throw new IllegalStateException("the class path lacks " + name);
-            }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return VersionedSql.resource(Scripts.class, name);
     }
 }

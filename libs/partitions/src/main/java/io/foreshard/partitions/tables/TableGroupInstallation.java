@@ -8,6 +8,7 @@ import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.partitions.postgres.VersionedSql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -27,7 +28,18 @@ public final class TableGroupInstallation implements AutoCloseable {
     private static final String ONE_AT_A_TIME = "DO $$ BEGIN PERFORM pg_advisory_xact_lock(1179861074, -2); END $$;\n";
 
     private static final String INSTALLED = "to_regclass('foreshard_tables.table_group') IS NOT NULL";
-    private static final String IS_CURRENT = "SELECT (to_regproc('foreshard_tables.close_group') IS NOT NULL)::integer";
+
+    /**
+     * The functions generate each group's triggers, so installing one group leaves those of the others as they were. One of the trigger functions
+     * therefore records the revision that has generated it. An installation by any release drops that function.
+     */
+    private static final String RECORD_TRIGGERS = """
+            DO $$ BEGIN EXECUTE format('COMMENT ON FUNCTION foreshard_tables.%%I() IS %%L', %s, 'Foreshard: revision=' || %s); END $$;
+            """;
+
+    private static final String TRIGGERS_REVISION = """
+            SELECT coalesce(substring(obj_description(to_regproc(format('foreshard_tables.%I', ?::text)), 'pg_proc') FROM 'revision=([0-9]+)')::integer, ?)
+            """;
 
     private static final String REMOVAL = """
             SELECT foreshard_tables.release_tables(:group);
@@ -94,8 +106,14 @@ public final class TableGroupInstallation implements AutoCloseable {
                 home.map(PartitionId::name).map(Scripts::literal).orElse("NULL"),
                 Scripts.literal(pool.read(connection -> TableSurvey.settings(connection, group, mover))));
         return List.of(
-                ONE_AT_A_TIME + Scripts.resource("schema.sql"),
-                ONE_AT_A_TIME + Scripts.functions() + "SELECT foreshard_tables.install(" + arguments + ");\n");
+                ONE_AT_A_TIME + Scripts.SQL.stepsScript(),
+                ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install(" + arguments + ");\n"
+                        + RECORD_TRIGGERS.formatted(
+                                Scripts.literal(truncateGuard()), Scripts.SQL.revisionExpression()));
+    }
+
+    private String truncateGuard() {
+        return "guard_" + group.name() + "_truncate";
     }
 
     /** Installs or updates it, on all tables or on none. They are locked for a moment. */
@@ -109,15 +127,24 @@ public final class TableGroupInstallation implements AutoCloseable {
                         > 0);
     }
 
-    /** Says how an installed fence differs from the tables or the configuration as they are now, which {@link #install} repairs. */
+    /** Says how an installed fence differs from this release, the tables or the configuration as they are now, which {@link #install} repairs. */
     public Optional<String> fault() {
-        return pool.read(connection -> number(connection, IS_CURRENT) == 0
-                ? Optional.of("the group " + group.name() + " was installed by an earlier release")
-                : Statements.text(
-                        connection,
-                        "SELECT foreshard_tables.installation_fault(?, ?::jsonb)",
-                        group.name(),
-                        TableSurvey.settings(connection, group, mover)));
+        return pool.read(connection -> {
+            VersionedSql.State state = Scripts.SQL.state(connection);
+            if (state == VersionedSql.State.EARLIER
+                    || number(connection, TRIGGERS_REVISION, truncateGuard(), VersionedSql.FIRST_REVISION)
+                            < Scripts.SQL.revision()) {
+                return Optional.of("the group " + group.name() + " was installed by an earlier release");
+            }
+            if (state == VersionedSql.State.CHANGED) {
+                return Optional.of("the functions in foreshard_tables differ from those of this release");
+            }
+            return Statements.text(
+                    connection,
+                    "SELECT foreshard_tables.installation_fault(?, ?::jsonb)",
+                    group.name(),
+                    TableSurvey.settings(connection, group, mover));
+        });
     }
 
     TableSurvey survey() {

@@ -16,6 +16,7 @@ import io.foreshard.core.store.StoreFixture;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.partitions.postgres.VersionedSql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,6 +38,9 @@ class InstallationIT {
     private static final String PURCHASE =
             "WITH o AS (INSERT INTO orders (customer_id, amount) VALUES (1, 1) RETURNING id)"
                     + " INSERT INTO order_lines (order_id, article) SELECT id, 'pen' FROM o";
+    private static final String OTHER_FUNCTION =
+            "CREATE OR REPLACE FUNCTION foreshard_tables.log_obstacle(p_group text) RETURNS text LANGUAGE sql STABLE AS $$ SELECT 'other' $$;";
+    private static final String CALL = "SELECT foreshard_tables.log_obstacle('shop')";
     private static final String TRIGGERS = "SELECT FROM pg_trigger WHERE tgname LIKE 'zz_foreshard%'";
 
     private final TwoShops shops = new TwoShops();
@@ -94,6 +98,40 @@ class InstallationIT {
                     assertThrows(SQLException.class, () -> Statements.run(application, PURCHASE))
                             .getSQLState());
         }
+    }
+
+    @Test
+    void aChangedFunctionIsReportedAndRepaired() throws SQLException {
+        try (TableGroupInstallation installation = shops.installation(EU)) {
+            shops.execute(EU, OTHER_FUNCTION);
+            assertTrue(installation.fault().orElseThrow().contains("differ from those of this release"));
+            installation.install(Optional.of(EU));
+            assertEquals(Optional.empty(), installation.fault());
+            assertEquals(List.of("()"), shops.rows(EU, CALL));
+
+            shops.execute(EU, "COMMENT ON FUNCTION foreshard_tables.guard_shop_truncate IS 'Foreshard: revision=0'");
+            assertTrue(installation.fault().orElseThrow().contains("earlier release"), "the triggers are outdated");
+
+            shops.execute(
+                    EU,
+                    "COMMENT ON FUNCTION foreshard_tables.guard_shop_truncate IS NULL; COMMENT ON TABLE foreshard_tables.table_group IS NULL");
+            assertEquals(Optional.empty(), installation.fault(), "release 0.3 has the same functions, and no record");
+        }
+    }
+
+    @Test
+    void anInstallationKeepsTheFunctionsOfALaterRelease() throws SQLException {
+        VersionedSql present = Scripts.SQL;
+        VersionedSql later = new VersionedSql(
+                present.schema(), present.steps(), present.revision() + 1, present.functions() + OTHER_FUNCTION);
+        shops.execute(EU, later.functionsScript());
+        try (TableGroupInstallation installation = shops.installation(EU)) {
+            installation.install(Optional.of(EU));
+            shops.server(EU).execute("\\connect foreshard\nSET ROLE app;\n" + installation.script(Optional.of(EU)));
+            assertEquals(Optional.empty(), installation.fault());
+        }
+        assertEquals(List.of("(other)"), shops.rows(EU, CALL));
+        shops.execute(EU, PURCHASE);
     }
 
     /** It locks the tables in another order than the installation goes through them. */

@@ -71,7 +71,6 @@ ALTER TABLE foreshard_tables.owner ADD COLUMN IF NOT EXISTS wanted text;
 -- The columns of the foreign key through which rows belong to the customer of their parent row, in the table and in its parent. Earlier releases knew keys of
 -- one column only, and have filled reference and parent_id instead.
 ALTER TABLE foreshard_tables.member ADD COLUMN IF NOT EXISTS link_columns text[], ADD COLUMN IF NOT EXISTS parent_columns text[];
-UPDATE foreshard_tables.member SET link_columns = ARRAY[reference], parent_columns = ARRAY[parent_id] WHERE reference IS NOT NULL AND link_columns IS NULL;
 
 -- shared: the tables outside the group whose missing rows a move copies along.
 ALTER TABLE foreshard_tables.table_group ADD COLUMN IF NOT EXISTS shared text[];
