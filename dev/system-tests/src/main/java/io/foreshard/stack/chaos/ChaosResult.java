@@ -11,7 +11,13 @@ import java.util.Map;
  * @param relocated items that had to move when the residency policy came
  * @param purchases acknowledged ones in the shop
  */
-record ChaosResult(ChaosPlan plan, Map<FaultKind, Integer> faults, int relocated, long purchases, LoadResult load) {
+record ChaosResult(
+        ChaosPlan plan,
+        Map<FaultKind, Integer> faults,
+        int relocated,
+        Interventions.Counts interventions,
+        long purchases,
+        LoadResult load) {
 
     ChaosResult {
         faults = Map.copyOf(faults);
@@ -19,7 +25,7 @@ record ChaosResult(ChaosPlan plan, Map<FaultKind, Integer> faults, int relocated
 
     /** With what the shop's customers have found. */
     ChaosResult with(long bought, List<Violation> more) {
-        return new ChaosResult(plan, faults, relocated, bought, load.with(more));
+        return new ChaosResult(plan, faults, relocated, interventions, bought, load.with(more));
     }
 
     /** To be written as JSON. */
@@ -31,6 +37,9 @@ record ChaosResult(ChaosPlan plan, Map<FaultKind, Integer> faults, int relocated
         run.put("minutes", plan.length().toMillis() / 60_000.0);
         run.put("faults", done);
         run.put("relocated", relocated);
+        run.put("policies", interventions.policyChanges());
+        run.put("erasures", interventions.erasures());
+        run.put("evacuated", interventions.evacuated());
         run.put("purchases", purchases);
         return load.report(run);
     }

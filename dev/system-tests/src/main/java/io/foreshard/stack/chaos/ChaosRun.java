@@ -1,6 +1,8 @@
 package io.foreshard.stack.chaos;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
+import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
@@ -28,18 +30,19 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
     private static final Duration AFTERMATH = Duration.ofSeconds(5);
 
     ChaosResult run() throws IOException, InterruptedException {
+        OpenRegions regions = chooseRegions();
         if (!plan.tables()) {
-            return run(List.of(), () -> {});
+            return run(regions, List.of(), List.of(), () -> {});
         }
         try (ShopClients shop = new ShopClients(stack, plan.seed());
-                Newcomers newcomers = new Newcomers(stack, shop.dataSources(), plan.seed())) {
+                Newcomers newcomers = new Newcomers(stack, shop.dataSources(), regions, plan.seed())) {
             shop.start();
             newcomers.start();
             List<ItemId> rows = Stream.concat(ShopClients.items().stream(), Newcomers.firstItems().stream())
                     .toList();
             List<Shopper> created = new ArrayList<>();
             // Sign-ups and policy changes start migrations, and the audit waits until none is left.
-            ChaosResult result = run(rows, () -> created.addAll(newcomers.stop()));
+            ChaosResult result = run(regions, shop.dataSources(), rows, () -> created.addAll(newcomers.stop()));
             shop.stop();
             shop.include(created);
             progress.log(shop.purchases() + " purchases in the shop, " + created.size() + " new customers");
@@ -50,22 +53,45 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
         }
     }
 
-    private interface Step {
-        void run() throws InterruptedException;
+    /** With tables the adopted partition leaves, so that the table group needs an heir. Otherwise the seed decides. */
+    private OpenRegions chooseRegions() {
+        Region leaving = plan.tables()
+                ? stack.configuration().partitions().values().iterator().next().region()
+                : Residency.regionOf(stack, plan.seed() + 1);
+        Region staying = stack.configuration().regions().stream()
+                .filter(region -> !region.equals(leaving))
+                .findFirst()
+                .orElseThrow();
+        return new OpenRegions(staying, leaving);
     }
 
     /** @param others items that migrate as well */
-    private ChaosResult run(List<ItemId> others, Step beforeAudit) throws IOException, InterruptedException {
+    private ChaosResult run(
+            OpenRegions regions, List<ForeshardDataSource> shops, List<ItemId> others, Tasks.Task beforeAudit)
+            throws IOException, InterruptedException {
         try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
                 CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
-                Residency residency = new Residency(stack, load, plan.seed(), progress::log)) {
+                Residency residency = new Residency(stack, load, regions.staying(), progress::log);
+                Operator operator = new Operator(stack, progress::log);
+                Interventions interventions = new Interventions(stack, operator, regions, load, shops)) {
             load.useScripts();
             load.start(plan.clients(), plan.seed());
+            interventions.start(plan.length().dividedBy(2));
             Map<FaultKind, Integer> done = play(faults, residency, load);
+            // On a busy machine, the load alone can make every attempt of a command time out.
+            load.stop();
+            interventions.finish();
             beforeAudit.run();
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
             List<Violation> misplaced = residency.end();
-            return new ChaosResult(plan, done, residency.relocated(), 0, seen.with(misplaced));
+            Interventions.Counts counts = interventions.audit();
+            return new ChaosResult(
+                    plan,
+                    done,
+                    residency.relocated(),
+                    counts,
+                    0,
+                    seen.with(misplaced).with(operator.violations()));
         }
     }
 

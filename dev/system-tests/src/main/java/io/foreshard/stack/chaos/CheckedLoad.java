@@ -145,14 +145,19 @@ public final class CheckedLoad implements AutoCloseable {
                 + migrations.counts();
     }
 
+    /** Starts no further operations and migrations. */
+    void stop() throws InterruptedException {
+        migrations.stop();
+        stopped = true;
+    }
+
     /**
      * Ends clients and migrations, waits until everything has come to rest, and checks what was seen and what is left.
      *
      * @param stalenessBound of bounded reads
      */
     public LoadResult end(Duration stalenessBound) throws IOException, InterruptedException {
-        migrations.stop();
-        stopped = true;
+        stop();
         clients.awaitAll(END_TIMEOUT); // fails if a client has failed for a reason of ours
         progress.log("waiting for all migrations to end, then reading every item back");
         FinalState state;
@@ -164,6 +169,11 @@ public final class CheckedLoad implements AutoCloseable {
         progress.log("checking the history");
         List<Operation> operations = History.read(historyFile);
         return new LoadResult(operations, migrations.counts(), HistoryCheck.of(operations, state, stalenessBound));
+    }
+
+    /** Requests one more migration, which a fault may prevent. Thread-safe. */
+    void move(ItemId item) {
+        migrations.ask(item);
     }
 
     Items items() {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -64,7 +65,7 @@ final class MigrationPressure implements AutoCloseable {
     private final Map<MigrationState, Set<String>> reached = new EnumMap<>(MigrationState.class);
 
     private final long seed;
-    private long asked;
+    private final AtomicLong asked = new AtomicLong();
     private volatile boolean stopped;
 
     /** @param items that are in use now */
@@ -108,7 +109,8 @@ final class MigrationPressure implements AutoCloseable {
         return whole ? new ItemId(item.customerId(), ItemId.WHOLE_CUSTOMER) : item;
     }
 
-    private void ask(ItemId item) {
+    /** Requests one move to another partition. Thread-safe. */
+    void ask(ItemId item) {
         try {
             MigrationRequest request = request(item, map.locate(item).home());
             var unused = producer.send(new ProducerRecord<>(
@@ -124,7 +126,7 @@ final class MigrationPressure implements AutoCloseable {
         boolean probation = random.nextDouble() < PROBATION_SHARE;
         Instant now = Instant.now();
         return MigrationRequest.newBuilder()
-                .setId("chaos-" + seed + "-" + asked++)
+                .setId("chaos-" + seed + "-" + asked.getAndIncrement())
                 .setCustomerId(item.customerId())
                 .setItemId(item.itemId())
                 .setSourcePartition(home.partition().name())

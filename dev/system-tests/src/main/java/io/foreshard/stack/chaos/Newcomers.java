@@ -43,7 +43,7 @@ final class Newcomers implements AutoCloseable {
     private final LocalStack stack;
     private final List<ForeshardDataSource> dataSources;
     private final Random random;
-    private final List<Region> regions;
+    private final OpenRegions regions;
     private final DirectStores forbidden;
     private final Tasks threads = new Tasks("chaos-newcomers", 2);
     private final Tasks instances;
@@ -52,23 +52,19 @@ final class Newcomers implements AutoCloseable {
     private volatile boolean stopped;
 
     /** Sets the residents' policy. No fault may be under way, since the policy takes effect through Kafka. */
-    Newcomers(LocalStack stack, List<ForeshardDataSource> dataSources, long seed) throws InterruptedException {
+    Newcomers(LocalStack stack, List<ForeshardDataSource> dataSources, OpenRegions regions, long seed)
+            throws InterruptedException {
         this.stack = stack;
         this.dataSources = dataSources;
         this.random = new Random(seed);
-        this.regions = stack.configuration().regions();
-        Region adopted =
-                stack.configuration().partitions().values().iterator().next().region();
-        Region allowed = regions.stream()
-                .filter(region -> !region.equals(adopted))
-                .findFirst()
-                .orElse(adopted);
+        this.regions = regions;
+        Region allowed = regions.staying();
         this.forbidden = DirectStores.open(stack.configuration(), region -> !region.equals(allowed));
         this.instances = new Tasks("chaos-sign-up", dataSources.size());
         if (!foreshard("policy", "set", "residents", "--customers", RESIDENT + "*", "--regions", allowed.name())) {
             throw new StackException("the policy of the shop's residents cannot be set");
         }
-        TimeUnit.MILLISECONDS.sleep(POLICY_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(Operator.POLICY_GRACE.toMillis());
     }
 
     /** The rows of the first customers, for migrations that race with their sign-ups. */
@@ -135,14 +131,16 @@ final class Newcomers implements AutoCloseable {
             switch (round % 4) {
                 case 0 -> foreshard("policy", "set", "patient", "--customers", RESIDENT + "*0", "--cooldown", "1h");
                 case 1 ->
-                    foreshard(
-                            "policy",
-                            "set",
-                            "visitors",
-                            "--customers",
-                            VISITOR + "*",
-                            "--regions",
-                            regions.get(round / 4 % regions.size()).name());
+                    regions.change(
+                            round / 4,
+                            region -> foreshard(
+                                    "policy",
+                                    "set",
+                                    "visitors",
+                                    "--customers",
+                                    VISITOR + "*",
+                                    "--regions",
+                                    region.name()));
                 case 2 -> foreshard("policy", "remove", "patient");
                 default -> foreshard("policy", "remove", "visitors");
             }

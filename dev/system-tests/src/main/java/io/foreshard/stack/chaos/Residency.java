@@ -43,12 +43,20 @@ public final class Residency implements AutoCloseable {
 
     /** @param seed decides which region is allowed */
     public Residency(LocalStack stack, CheckedLoad load, long seed, Consumer<String> log) {
+        this(stack, load, regionOf(stack, seed), log);
+    }
+
+    Residency(LocalStack stack, CheckedLoad load, Region allowed, Consumer<String> log) {
         this.stack = stack;
         this.items = load.items();
         this.log = log;
+        this.allowed = allowed;
+        this.places = ForbiddenPlaces.outside(stack.configuration(), allowed);
+    }
+
+    static Region regionOf(LocalStack stack, long seed) {
         List<Region> regions = stack.configuration().regions();
-        this.allowed = regions.get(Math.floorMod(seed, regions.size()));
-        this.places = new ForbiddenPlaces(stack.configuration(), allowed);
+        return regions.get(Math.floorMod(seed, regions.size()));
     }
 
     /** Sets the policy. */
@@ -85,7 +93,7 @@ public final class Residency implements AutoCloseable {
                     POLICY,
                     "'foreshard policy violations' does not find that it is observed"));
         }
-        look();
+        note(places.findInAll(resident(), ForbiddenPlaces.ANY_CONTENT));
         return new ArrayList<>(violations.values());
     }
 
@@ -98,7 +106,7 @@ public final class Residency implements AutoCloseable {
             enforced = !stopped;
             log.accept("policy: every item is where it may be; " + relocated.size() + " had to move");
             while (!stopped) {
-                look();
+                note(places.find(resident()));
                 TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -106,11 +114,9 @@ public final class Residency implements AutoCloseable {
         }
     }
 
-    private void look() {
-        places.find(resident())
-                .forEach((item, place) -> violations.putIfAbsent(
-                        item,
-                        new Violation(Violation.Kind.MISPLACED, item.key(), "allowed in " + allowed + ": " + place)));
+    private void note(Map<ItemId, String> misplaced) {
+        misplaced.forEach((item, place) -> violations.putIfAbsent(
+                item, new Violation(Violation.Kind.MISPLACED, item.key(), "allowed in " + allowed + ": " + place)));
     }
 
     private List<ItemId> resident() {

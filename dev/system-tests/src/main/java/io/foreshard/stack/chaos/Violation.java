@@ -22,7 +22,9 @@ public record Violation(Kind kind, String key, String story) {
         /** A lock had a second holder, or a counter started again, before its time to live was over. */
         EXPIRED_EARLY,
         /** A value was where a policy forbids it. */
-        MISPLACED;
+        MISPLACED,
+        /** A value was still there, or back, after its customer was erased or its partition was reported empty. */
+        LEFT_BEHIND;
 
         String label() {
             return name().toLowerCase(Locale.ROOT);

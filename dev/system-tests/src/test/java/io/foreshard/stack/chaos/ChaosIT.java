@@ -54,7 +54,11 @@ class ChaosIT {
         assertTrue(report.path("writes").path("acknowledged").asLong() >= 50, report.toString());
         assertTrue(report.path("reads").path("strict").asLong() >= 20, report.toString());
         assertTrue(report.path("migrations").path("committed").asLong() >= 1, report.toString());
-        for (String name : List.of("lost", "backwards", "double_owner", "stuck", "expired_early", "misplaced")) {
+        for (String name : List.of("policies", "erasures", "evacuated")) {
+            assertTrue(report.path(name).asLong() >= 1, report.toString());
+        }
+        for (String name :
+                List.of("lost", "backwards", "double_owner", "stuck", "expired_early", "misplaced", "left_behind")) {
             assertEquals(0, report.path(name).asLong(-1), report.toString());
         }
         assertTrue(report.path("availability").path("reads").asDouble() > 0.1, report.toString());
