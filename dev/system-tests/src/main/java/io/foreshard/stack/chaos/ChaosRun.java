@@ -42,8 +42,10 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
                     .toList();
             List<Shopper> created = new ArrayList<>();
             // Sign-ups and policy changes start migrations, and the audit waits until none is left.
-            ChaosResult result = run(regions, shop.dataSources(), rows, () -> created.addAll(newcomers.stop()));
-            shop.stop();
+            ChaosResult result = run(regions, shop.dataSources(), rows, () -> {
+                shop.stop();
+                created.addAll(newcomers.stop());
+            });
             shop.include(created);
             progress.log(shop.purchases() + " purchases in the shop, " + created.size() + " new customers");
             return result.with(
@@ -67,7 +69,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
 
     /** @param others items that migrate as well */
     private ChaosResult run(
-            OpenRegions regions, List<ForeshardDataSource> shops, List<ItemId> others, Tasks.Task beforeAudit)
+            OpenRegions regions, List<ForeshardDataSource> shops, List<ItemId> others, Tasks.Task stopShop)
             throws IOException, InterruptedException {
         try (Tasks faults = new Tasks("chaos-fault", FAULTS_AT_ONCE);
                 CheckedLoad load = new CheckedLoad(stack, historyFile, plan.seed(), progress, others);
@@ -80,8 +82,8 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             Map<FaultKind, Integer> done = play(faults, residency, load);
             // On a busy machine, the load alone can make every attempt of a command time out.
             load.stop();
+            stopShop.run();
             interventions.finish();
-            beforeAudit.run();
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
             List<Violation> misplaced = residency.end();
             Interventions.Counts counts = interventions.audit();

@@ -8,12 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.BooleanSupplier;
 
 /** What operators do side by side during the faults: they keep changing a policy and erasing customers, and evacuate one partition. For one thread. */
 final class Interventions implements AutoCloseable {
 
     private static final Duration ROUND_PAUSE = Duration.ofSeconds(2);
+    private static final int MAX_EXTRA_ROUNDS = 10;
 
     /** New customers appear in every region within this time, and none of them may start in the empty partition. */
     private static final Duration EMPTY_WATCH = Duration.ofSeconds(3);
@@ -62,8 +63,8 @@ final class Interventions implements AutoCloseable {
     }
 
     void start(Duration untilEvacuation) {
-        rounds.start(() -> repeat(policies::changeOnce, policies::checked));
-        rounds.start(() -> repeat(erasures::eraseOne, erasures::count));
+        rounds.start(() -> repeat(policies::changeOnce, policies::mayEnd));
+        rounds.start(() -> repeat(erasures::eraseOne, () -> erasures.count() > 0));
         evacuation.start(() -> {
             long dueNanos = System.nanoTime() + untilEvacuation.toNanos();
             TimeUnit.NANOSECONDS.sleep(untilEvacuation.minus(NOTICE).toNanos());
@@ -73,12 +74,13 @@ final class Interventions implements AutoCloseable {
         });
     }
 
-    private void repeat(Tasks.Task round, IntSupplier checked) throws InterruptedException {
+    private void repeat(Tasks.Task round, BooleanSupplier mayEnd) throws InterruptedException {
         do {
             round.run();
         } while (!stopped.await(ROUND_PAUSE.toMillis(), TimeUnit.MILLISECONDS));
         // The faults of a short run may have refused the writes of every round.
-        if (checked.getAsInt() == 0) {
+        for (int extra = 0; extra < MAX_EXTRA_ROUNDS && !mayEnd.getAsBoolean(); extra++) {
+            TimeUnit.MILLISECONDS.sleep(ROUND_PAUSE.toMillis());
             round.run();
         }
     }
@@ -103,11 +105,11 @@ final class Interventions implements AutoCloseable {
                 .forEach((item, place) -> operator.note(Kind.LEFT_BEHIND, item.key(), "evacuated, but " + place));
     }
 
-    /** Completes what is under way, once the faults are over. The rounds end last, since the evacuation may be waiting for a policy to change. */
+    /** Completes what is under way, once the faults are over. */
     void finish() throws InterruptedException {
         operator.startDeadline();
-        evacuation.awaitAll(END_TIMEOUT);
         stopped.countDown();
+        evacuation.awaitAll(END_TIMEOUT);
         rounds.awaitAll(END_TIMEOUT);
     }
 

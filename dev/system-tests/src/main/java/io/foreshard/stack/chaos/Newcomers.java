@@ -146,6 +146,8 @@ final class Newcomers implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(POLICY_MILLIS);
         }
+        // An evacuation that has not begun yet may be waiting for this policy to end.
+        foreshard("policy", "remove", "visitors");
     }
 
     private boolean foreshard(String... words) {

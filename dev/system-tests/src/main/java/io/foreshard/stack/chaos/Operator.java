@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 final class Operator implements AutoCloseable {
 
     /** This is longer than any deadline and any backoff. */
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /** The processes learn of a policy some time after {@code policy set} has ended. */
     static final Duration POLICY_GRACE = Duration.ofSeconds(10);

@@ -29,6 +29,7 @@ final class PolicyChanges implements AutoCloseable {
     private final Map<Region, ForbiddenPlaces> forbiddenByAllowed = new HashMap<>();
     private int round;
     private int checked;
+    private boolean blocksEvacuation;
 
     /** @param shops one per region, or none in a run without tables */
     PolicyChanges(LocalStack stack, Operator operator, OpenRegions regions, List<ForeshardDataSource> shops) {
@@ -44,6 +45,7 @@ final class PolicyChanges implements AutoCloseable {
     void changeOnce() throws InterruptedException {
         String prefix = "traveller." + round + ".";
         regions.change(round, allowed -> {
+            blocksEvacuation = allowed.equals(regions.leaving());
             if (operator.run("policy", "set", POLICY, "--customers", prefix + "*", "--regions", allowed.name())) {
                 TimeUnit.MILLISECONDS.sleep(Operator.POLICY_GRACE.toMillis());
                 createAndCheck(prefix, allowed);
@@ -76,6 +78,11 @@ final class PolicyChanges implements AutoCloseable {
                 .forEach((item, place) -> operator.note(
                         Kind.MISPLACED, item.key(), "created after a policy allowed only " + allowed + ": " + place));
         checked += anyStored ? 1 : 0;
+    }
+
+    /** Whether a change was checked, and the policy can stay as it is without holding up the evacuation. */
+    boolean mayEnd() {
+        return checked > 0 && !blocksEvacuation;
     }
 
     /** The number of changes after which a write was acknowledged and looked for. */
