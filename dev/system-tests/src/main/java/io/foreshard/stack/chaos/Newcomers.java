@@ -51,9 +51,8 @@ final class Newcomers implements AutoCloseable {
     private final Map<String, Violation> violations = new ConcurrentHashMap<>();
     private volatile boolean stopped;
 
-    /** Sets the residents' policy. No fault may be under way, since the policy takes effect through Kafka. */
-    Newcomers(LocalStack stack, List<ForeshardDataSource> dataSources, OpenRegions regions, long seed)
-            throws InterruptedException {
+    /** Sets the residents' policy. No fault may be under way, since the command waits for every process. */
+    Newcomers(LocalStack stack, List<ForeshardDataSource> dataSources, OpenRegions regions, long seed) {
         this.stack = stack;
         this.dataSources = dataSources;
         this.random = new Random(seed);
@@ -61,10 +60,18 @@ final class Newcomers implements AutoCloseable {
         Region allowed = regions.staying();
         this.forbidden = DirectStores.open(stack.configuration(), region -> !region.equals(allowed));
         this.instances = new Tasks("chaos-sign-up", dataSources.size());
-        if (!foreshard("policy", "set", "residents", "--customers", RESIDENT + "*", "--regions", allowed.name())) {
+        if (!foreshard(
+                "policy",
+                "set",
+                "residents",
+                "--customers",
+                RESIDENT + "*",
+                "--regions",
+                allowed.name(),
+                "--timeout",
+                "120")) {
             throw new StackException("the policy of the shop's residents cannot be set");
         }
-        TimeUnit.MILLISECONDS.sleep(Operator.POLICY_GRACE.toMillis());
     }
 
     /** The rows of the first customers, for migrations that race with their sign-ups. */

@@ -22,9 +22,6 @@ final class Operator implements AutoCloseable {
     /** This is longer than any deadline and any backoff. */
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** The processes learn of a policy some time after {@code policy set} has ended. */
-    static final Duration POLICY_GRACE = Duration.ofSeconds(10);
-
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final LocalStack stack;

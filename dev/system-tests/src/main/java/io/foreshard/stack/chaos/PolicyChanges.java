@@ -11,10 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that a policy is obeyed once {@code foreshard policy set} has succeeded. Each round restricts customers that do not exist yet, and then creates
+ * Checks that a policy is obeyed once {@code foreshard policy set} has succeeded. Each round restricts customers that do not exist yet, and immediately creates
  * them from all regions. A sidecar may refuse such a write, but no value may appear in a forbidden store or cache. For one thread.
  */
 final class PolicyChanges implements AutoCloseable {
@@ -47,7 +46,6 @@ final class PolicyChanges implements AutoCloseable {
         regions.change(round, allowed -> {
             blocksEvacuation = allowed.equals(regions.leaving());
             if (operator.run("policy", "set", POLICY, "--customers", prefix + "*", "--regions", allowed.name())) {
-                TimeUnit.MILLISECONDS.sleep(Operator.POLICY_GRACE.toMillis());
                 createAndCheck(prefix, allowed);
             }
         });
