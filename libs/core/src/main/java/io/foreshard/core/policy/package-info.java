@@ -1,0 +1,9 @@
+/**
+ * Decides which version of a placement policy counts when etcd, the topic and a process hold different ones.
+ *
+ * <p>This package is internal and may change in any release.
+ */
+@NullMarked
+package io.foreshard.core.policy;
+
+import org.jspecify.annotations.NullMarked;
