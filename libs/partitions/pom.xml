@@ -16,6 +16,7 @@
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>

@@ -47,7 +47,7 @@ class LayeringTest {
         "core, ''",
         "servers, ''",
         "configuration, core schemas",
-        "partitions, runtime core configuration",
+        "partitions, runtime schemas core configuration",
         "simulation, core",
         "jdbc, ''",
         "examples, jdbc",

@@ -93,6 +93,24 @@ record Keys(String prefix) {
         return prefix + "/policy/";
     }
 
+    String policyVersions() {
+        return prefix + "/policy-version/";
+    }
+
+    /** Is written with every change of a policy. */
+    String policyRevision() {
+        return prefix + "/policy-revision";
+    }
+
+    String policyReceipts() {
+        return prefix + "/policy-receipt/";
+    }
+
+    /** These receipts outlive the lease of their sidecar. */
+    String sidecarReceipts() {
+        return policyReceipts() + "sidecar/";
+    }
+
     String keyRules() {
         return prefix + "/key-rules";
     }
