@@ -10,18 +10,35 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.PolicyJson;
+import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.partitions.etcd.ConfiguredEtcd;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.KeyRuleRegister;
+import io.foreshard.partitions.etcd.ListeningAddress;
+import io.foreshard.partitions.etcd.PolicyReceipts;
 import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.partitions.etcd.SessionLease;
+import io.foreshard.partitions.policies.PolicyFollower;
+import io.foreshard.partitions.policies.PolicyTopic;
+import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.PortLease;
+import io.foreshard.servers.Server;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -169,6 +186,26 @@ class PolicyCommandIT {
     }
 
     @Test
+    void a_cache_that_was_not_looked_through_fails_the_audit() throws IOException {
+        succeed("policy", "set", "li", "--customers", "li-*", "--regions", "eu-west");
+        Path working = file;
+        try (PortLease closed = PortLease.take()) {
+            file = servers.folder.resolve("closed-cache.yaml");
+            ConfigurationDocument.read(working)
+                    .set("caches.ap-south.port", closed.port())
+                    .write(file);
+            Outcome audit = run("policy", "violations");
+            assertEquals(3, audit.code());
+            assertTrue(audit.err().contains("UNKNOWN the cache of ap-south"), audit.err());
+            succeed("policy", "violations", "--stores-only");
+            assertTrue(run("check").out().contains("FAILED  cache of ap-south"));
+        } finally {
+            file = working;
+            succeed("policy", "remove", "li");
+        }
+    }
+
+    @Test
     void a_dry_run_and_a_request_report_what_the_policy_forbids() {
         succeed("policy", "set", "dry", "--customers", "dry-*", "--regions", "eu-west");
         String home = succeed("map", "get", "dry-1:x").split("\t", -1)[1];
@@ -226,13 +263,129 @@ class PolicyCommandIT {
     }
 
     @Test
-    void a_policy_that_kafka_has_lost_is_reported_until_it_is_removed() {
-        try (EtcdClient client = EtcdClient.connect(ConfiguredEtcd.options(configuration.etcd(), TestServers.EU))) {
+    void a_policy_that_kafka_lost_before_the_upgrade_stops_a_process_until_it_is_removed() throws Exception {
+        List<Set<OperatorPolicy>> applied = new ArrayList<>();
+        try (EtcdClient client = etcd();
+                SessionLease lease = lease(client);
+                PolicyFollower follower = follower(client, lease, applied)) {
             new PolicyRegister(client).add("lost");
+            publish(PlacementPolicy.newBuilder()
+                    .setId("lost")
+                    .setCustomerPattern("a".repeat(1025))
+                    .build());
+            follower.followTopic();
+            follower.followEtcd();
+            assertEquals(List.of(), applied);
+            assertFalse(follower.hasSigned());
+            assertTrue(run("policy", "list").err().contains("policy 'lost' was set and is not in Kafka any more"));
+            Outcome audit = run("policy", "violations");
+            assertEquals(3, audit.code());
+            assertTrue(audit.err().contains("UNKNOWN policy 'lost'"), audit.err());
+            assertTrue(run("check").out().contains("FAILED  policies: [lost]"));
+
+            succeed("policy", "remove", "lost");
+            follower.followEtcd();
+            assertEquals(List.of(Set.of()), applied);
         }
-        assertTrue(run("policy", "list").err().contains("policy 'lost' was set and is not in Kafka any more"));
-        succeed("policy", "remove", "lost");
         assertFalse(run("policy", "list").err().contains("'lost'"));
+    }
+
+    @Test
+    void what_a_program_publishes_replaces_and_removes_a_policy_of_the_command() throws Exception {
+        succeed("policy", "set", "own", "--customers", "own-*", "--regions", "eu-west");
+        PlacementPolicy policy = PlacementPolicy.newBuilder()
+                .setId("own")
+                .setAllowedRegions(List.of("us-east"))
+                .build();
+        List<Set<OperatorPolicy>> applied = new ArrayList<>();
+        try (EtcdClient client = etcd();
+                SessionLease lease = lease(client);
+                PolicyFollower follower = follower(client, lease, applied)) {
+            publish(policy);
+            assertTrue(succeed("policy", "show", "own").contains("only in us-east"));
+            follower.followEtcd();
+            follower.followTopic();
+            follower.followEtcd();
+            assertEquals(
+                    Map.of("own", policy),
+                    PolicyJson.parseAll(new PolicyRegister(client).read().versions()));
+
+            publish(PlacementPolicy.newBuilder(policy).setDeleted(true).build());
+            follower.followTopic();
+            follower.followEtcd();
+            assertEquals(List.of(Set.of(PoliciesInForce.toPolicy(policy)), Set.of()), applied);
+            assertEquals(Set.of(), new PolicyRegister(client).names());
+        }
+    }
+
+    @Test
+    void a_sidecar_of_an_earlier_release_and_one_that_has_vanished_on_another_host_are_missing() {
+        try (EtcdClient client = etcd();
+                SessionLease lease = lease(client)) {
+            KeyRuleRegister members = new KeyRuleRegister(client);
+            assertTrue(members.join(members.read(), KeyRules.NONE, "us-east-7", lease));
+            assertMissing("sidecar us-east-7 has confirmed no policies");
+            long revision = new PolicyRegister(client).revision();
+            assertTrue(new PolicyReceipts(client)
+                    .sign(new PolicyReceipts.Receipt(sidecar(), lease.id().orElseThrow(), revision, Set.of())));
+            assertEquals(1, run("policy", "forget", "web-1").code(), "it holds its lease");
+        }
+        assertMissing("run: foreshard policy forget web-1");
+        assertEquals("forgotten: sidecar us-east-7 on web-1\n", succeed("policy", "forget", "web-1"));
+        succeed("policy", "remove", "late");
+    }
+
+    private void assertMissing(String line) {
+        Outcome set = run("policy", "set", "late", "--customers", "late-*", "--exclude", "--timeout", "0");
+        assertEquals(3, set.code(), set.out() + set.err());
+        assertTrue(
+                set.out().startsWith("stored, but not confirmed: late")
+                        && set.out().contains(line),
+                set.out());
+    }
+
+    @Test
+    void servers_that_only_give_no_answer_are_unknown() {
+        List<Server> silent = List.of(servers.etcd, servers.us, servers.ap);
+        silent.forEach(Server::pause);
+        try {
+            Outcome status = run("status", "--timeout", "1");
+            assertEquals(1, status.code());
+            for (String part : List.of("etcd", "partition us-1", "partition ap-1", "cache of ap-south")) {
+                assertTrue(status.out().contains("UNKNOWN  " + part), status.out());
+            }
+        } finally {
+            silent.forEach(Server::resume);
+        }
+    }
+
+    private EtcdClient etcd() {
+        return EtcdClient.connect(ConfiguredEtcd.options(configuration.etcd(), TestServers.EU));
+    }
+
+    private static SessionLease lease(EtcdClient client) {
+        return new SessionLease(client, Duration.ofMinutes(1), Duration.ZERO).start();
+    }
+
+    private PolicyReceipts.Signer sidecar() {
+        return new PolicyReceipts.Signer("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
+    }
+
+    private PolicyFollower follower(EtcdClient client, SessionLease lease, List<Set<OperatorPolicy>> applied) {
+        return new PolicyFollower(
+                client, lease, new PolicyTopic(configuration.kafka(), TestServers.EU), sidecar(), applied::add);
+    }
+
+    /** Publishes as a program whose clock is a minute slow. */
+    private void publish(PlacementPolicy policy) throws Exception {
+        Map<String, Object> client = Map.copyOf(configuration.kafka().clientProperties(TestServers.EU));
+        String topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
+        byte[] value = RecordCodec.of(PlacementPolicy.class).encode(policy);
+        try (var producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var unused = producer.send(new ProducerRecord<>(
+                            topic, 0, System.currentTimeMillis() - 60_000, RecordKeys.of(policy), value))
+                    .get(30, TimeUnit.SECONDS);
+        }
     }
 
     @Test

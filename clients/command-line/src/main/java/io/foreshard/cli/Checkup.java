@@ -9,10 +9,13 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.logs.AccessRecords;
+import io.foreshard.operations.KnownPolicies;
+import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.ServerChecks;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.etcd.EtcdCheck;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import java.time.Duration;
@@ -67,7 +70,7 @@ abstract class Checkup extends DeploymentCommand {
         }
     }
 
-    /** The exit code: 1 if anything failed. */
+    /** The exit code: 1 if anything has failed or gave no answer. */
     @Override
     protected int run() {
         try (Servers servers = deployment.servers()) {
@@ -84,6 +87,9 @@ abstract class Checkup extends DeploymentCommand {
             attempt("access logs", () -> mapping(configuration));
         }
         attempt("etcd", () -> etcd(servers.etcd(), checks, setup));
+        if (failures == 0) {
+            policies(new KnownPolicies(servers));
+        }
         for (PartitionConfiguration partition : configuration.partitions().values()) {
             attempt("partition " + partition.id(), () -> {
                 prepare(servers.store(partition.id()), setup);
@@ -93,16 +99,48 @@ abstract class Checkup extends DeploymentCommand {
         configuration.caches().forEach((region, cache) -> attempt("cache of " + region, () -> servers.askCache(cache)));
     }
 
+    /** Prints nothing if etcd and the topic agree. The processes take policies over too, so {@code init} does not depend on the rights for that. */
+    private void policies(KnownPolicies policies) {
+        try {
+            KnownPolicies.Gaps gaps = create ? policies.repair() : policies.gaps();
+            printGap("etcd", gaps.inEtcd());
+            printGap("kafka", gaps.inTopic());
+            if (!gaps.inBoth().isEmpty()) {
+                throw new CommandFailure(
+                        VisibleText.of(gaps.inBoth() + " were set and are lost: set or remove each of them again"));
+            }
+        } catch (RuntimeException e) {
+            if (create) {
+                out().println("WARNING policies: " + e.getMessage());
+            } else {
+                fail("policies", e);
+            }
+        }
+    }
+
+    private void printGap(String server, List<String> names) {
+        if (!names.isEmpty()) {
+            out().println(VisibleText.of(
+                    create
+                            ? "CHANGED " + server + ": it lacked the policies " + names + ", and has them now"
+                            : "WARNING " + server + ": it lacks the policies " + names + "; run foreshard init"));
+        }
+    }
+
     private void attempt(String subject, Supplier<String> step) {
         try {
             out().println("ok      " + subject + ": " + step.get());
         } catch (RuntimeException e) {
-            failures++;
-            String message = String.valueOf(e.getMessage());
-            boolean repeats = message.startsWith(subject + " ");
-            out().println("FAILED  " + subject + ": " + (repeats ? message.substring(subject.length() + 1) : message));
+            fail(subject, e);
         }
         out().flush();
+    }
+
+    private void fail(String subject, RuntimeException failure) {
+        failures++;
+        String message = String.valueOf(failure.getMessage());
+        String finding = message.startsWith(subject + " ") ? message.substring(subject.length() + 1) : message;
+        out().println((NoAnswer.explains(failure) ? "UNKNOWN " : "FAILED  ") + subject + ": " + finding);
     }
 
     private static String mapping(ForeshardConfiguration configuration) {
@@ -184,7 +222,7 @@ abstract class Checkup extends DeploymentCommand {
                 () -> admin.incrementalAlterConfigs(Map.of(topic, List.of(compact)))
                         .all());
         out().println("CHANGED kafka: topic " + topic.name()
-                + " has cleanup.policy=compact now; what it lost before is not back, so publish policies and run"
+                + " has cleanup.policy=compact now; what it lost before is not back, so run"
                 + " 'foreshard reload' again if you had");
     }
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:All parts work.",
-            "1:A part has failed, or another error.",
+            "1:A part has failed (FAILED) or could not be checked (UNKNOWN), or another error.",
             "2:Wrong use.",
             "3:Nothing has failed, but there is a warning."
         })
@@ -48,7 +48,7 @@ final class StatusCommand extends DeploymentCommand {
         return switch (status.health()) {
             case OK -> 0;
             case WARNING -> WARNING;
-            case FAILED -> 1;
+            case UNKNOWN, FAILED -> 1;
         };
     }
 
@@ -66,8 +66,9 @@ final class StatusCommand extends DeploymentCommand {
                         .map(move -> move.customer() + ":" + move.item() + "  " + move.text() + " " + move.obstacle())
                         .toList());
         List<String> controls = status.controls().stream().map(Control::text).toList();
-        boolean known =
-                status.parts().stream().anyMatch(part -> part.kind() == Status.Kind.ETCD && part.health() == Health.OK);
+        boolean known = status.parts().stream()
+                .filter(part -> part.kind() == Status.Kind.ETCD)
+                .allMatch(part -> part.health() == Health.OK);
         printSection(
                 "Set by operators",
                 controls.isEmpty() && known ? List.of("Nothing is paused, held, drained or limited.") : controls);

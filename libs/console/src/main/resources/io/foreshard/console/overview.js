@@ -9,7 +9,7 @@ import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, s
 
 const FEED_ROWS = 7;
 const ACTIVE_MILLIS = 20_000;
-const SEVERITY = {FAILED: 0, WARNING: 1, OK: 2};
+const SEVERITY = {FAILED: 0, UNKNOWN: 1, WARNING: 2, OK: 3};
 
 export function overviewPage() {
   return {

@@ -67,7 +67,10 @@ final class JobHealth {
                 : configuration.planner().checkpointInterval();
         boolean behind = lag.filter(known -> known.age().compareTo(TOLERATED_LAG.plus(checkpoints.multipliedBy(2))) > 0)
                 .isPresent();
-        Health health = !answers ? Health.FAILED : behind ? Health.WARNING : Health.OK;
+        // A silent job whose checkpoints keep up may only be slow.
+        Health ifSilent = behind || lag.isEmpty() ? Health.FAILED : Health.UNKNOWN;
+        Health ifAnswering = behind ? Health.WARNING : Health.OK;
+        Health health = answers ? ifAnswering : ifSilent;
         String progress = lag.map(known -> known.records() == 0
                         ? "it has read all its input"
                         : "its latest checkpoint is " + Words.duration(known.age()) + " and "
@@ -129,6 +132,9 @@ final class JobHealth {
                     reader.pause(List.of(partition));
                 }
             }
+        }
+        if (!unread.isEmpty()) {
+            throw OperationException.unavailable("Kafka did not show in time how far the jobs are behind", null);
         }
         return times.stream().min(Comparator.naturalOrder());
     }

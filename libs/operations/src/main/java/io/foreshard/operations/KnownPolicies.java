@@ -1,38 +1,42 @@
 package io.foreshard.operations;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.PolicyJson;
 import io.foreshard.core.placement.PolicySet;
+import io.foreshard.core.policy.PolicyVersion;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.partitions.policies.PolicyTopic;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the topic {@code placement-policies}: all of it at the first call, and afterwards what is new. Thread-safe. */
+/** Reads and changes the placement policies, which etcd and their topic both hold. Thread-safe; calls block. */
 public final class KnownPolicies {
 
     private final Servers servers;
-    private final TopicTail tail = new TopicTail(Long.MAX_VALUE);
-    private final SortedMap<String, PlacementPolicy> byId = new TreeMap<>();
-    private final SortedMap<String, String> unreadable = new TreeMap<>();
+    private final PolicyTopic topic;
 
     /**
-     * What the topic holds.
+     * The newest policies that either server has.
      *
-     * @param byId the policies in force, by name
+     * @param byId the policies that are set, by name
      * @param unreadable a line for each record that no process can use
+     * @param lost names that an earlier release has registered, and whose policies neither server has
+     * @param unread why one of the two servers was not read
      */
-    public record Content(SortedMap<String, PlacementPolicy> byId, List<String> unreadable) {
+    public record Content(
+            SortedMap<String, PlacementPolicy> byId, List<String> unreadable, List<String> lost, List<String> unread) {
 
         /** Returns the policies as the processes apply them. */
         public PolicySet toPolicySet() {
@@ -41,44 +45,113 @@ public final class KnownPolicies {
                     byId.values().stream().map(PoliciesInForce::toPolicy).toList());
             return policies;
         }
+
+        /** Returns a line for each reason why there may be other policies than these. */
+        public List<String> doubts() {
+            return Stream.concat(
+                            lost.stream()
+                                    .map(name -> "policy '" + name
+                                            + "' was set and is not in Kafka any more: set or remove it again"),
+                            unread.stream().map(why -> "there may be newer policies: " + why))
+                    .map(VisibleText::of)
+                    .toList();
+        }
+    }
+
+    /** The names of the policies whose newest version a server lacks. */
+    public record Gaps(List<String> inEtcd, List<String> inTopic, List<String> inBoth) {}
+
+    private record Copies(PolicyRegister.Stored stored, PublishedPolicies published) {
+
+        PolicyVersions newest() {
+            return stored.versions().importing(published);
+        }
+
+        Gaps gaps() {
+            return new Gaps(
+                    names(newest().newerThan(stored.versions())),
+                    names(published.lacking(newest())),
+                    newest().unknownOf(stored.names()));
+        }
+
+        private static List<String> names(List<PolicyVersion> versions) {
+            return versions.stream().map(PolicyVersion::name).toList();
+        }
     }
 
     public KnownPolicies(Servers servers) {
         this.servers = servers;
+        this.topic = servers.keep(new PolicyTopic(servers.configuration().kafka(), servers.from()));
     }
 
-    public synchronized Content read() {
-        servers.scan(Topic.PLACEMENT_POLICIES, policies -> {
-            RecordCodec<PlacementPolicy> codec = RecordCodec.of(PlacementPolicy.class, policies.schemas());
-            tail.readNew(policies, Instant.EPOCH, () -> {}, record -> take(record, codec));
-        });
-        return new Content(new TreeMap<>(byId), List.copyOf(unreadable.values()));
-    }
-
-    private void take(ConsumerRecord<byte[], byte[]> record, RecordCodec<PlacementPolicy> codec) {
-        String key = record.key() == null ? "" : new String(record.key(), UTF_8);
-        unreadable.remove(key);
-        if (record.value() == null) {
-            byId.remove(key);
-            return;
-        }
-        Consumer<String> refuse = why -> unreadable.put(
-                key, "record " + record.offset() + " with key '" + VisibleText.of(key) + "' has no effect: " + why);
-        codec.tryDecode(record.value())
-                .ifDecodedOrElse(policy -> take(policy, refuse), rejected -> refuse.accept(rejected.detail()));
-    }
-
-    private void take(PlacementPolicy policy, Consumer<String> refuse) {
-        if (policy.getDeleted()) {
-            byId.remove(policy.getId());
-            return;
-        }
+    /** @throws OperationException if neither server can give all policies */
+    public Content read() {
+        List<String> unread = new ArrayList<>();
+        PolicyRegister.Stored stored = PolicyRegister.Stored.NOTHING;
         try {
-            var unused = PoliciesInForce.toPolicy(policy);
-            byId.put(policy.getId(), policy);
-        } catch (IllegalArgumentException e) {
-            refuse.accept(String.valueOf(e.getMessage()));
+            stored = register().read();
+        } catch (ControlPlaneException e) {
+            unread.add(String.valueOf(e.getMessage()));
         }
+        PolicyTopic.Content published = new PolicyTopic.Content(new PublishedPolicies(), List.of());
+        try {
+            published = topic.read();
+        } catch (KafkaException e) {
+            unread.add(String.valueOf(e.getMessage()));
+            if (!stored.complete()) {
+                throw OperationException.unavailable(String.join("; ", unread), e);
+            }
+        }
+        PolicyVersions newest = stored.versions().importing(published.policies());
+        return new Content(
+                PolicyJson.parseAll(newest), published.unreadable(), newest.unknownOf(stored.names()), unread);
+    }
+
+    /**
+     * Sets a policy in both servers, or removes it if it is absent. The topic comes first, so that a process of an earlier release never waits for a name that
+     * was not published.
+     *
+     * @return the revision that the processes have to obey
+     */
+    public long change(String name, @Nullable PlacementPolicy policy) {
+        Copies copies;
+        try {
+            copies = readBoth();
+        } catch (ControlPlaneException | KafkaException e) {
+            throw OperationException.unavailable("nothing was changed: " + e.getMessage(), e);
+        }
+        PolicyVersions before = copies.newest();
+        PolicyVersion next = before.change(name, policy == null ? null : PolicyJson.text(policy), Instant.now());
+        try {
+            return write(copies, before.with(List.of(next)));
+        } catch (ControlPlaneException | KafkaException e) {
+            throw OperationException.unavailable("the change may have been made, so repeat it: " + e.getMessage(), e);
+        }
+    }
+
+    public Gaps gaps() {
+        return readBoth().gaps();
+    }
+
+    /** Gives each server what only the other one has, and returns what that was. */
+    public Gaps repair() {
+        Copies copies = readBoth();
+        long unused = write(copies, copies.newest());
+        return copies.gaps();
+    }
+
+    private Copies readBoth() {
+        PolicyRegister.Stored stored = register().read();
+        return new Copies(stored, topic.read().policies());
+    }
+
+    private long write(Copies copies, PolicyVersions versions) {
+        topic.publish(copies.published().lacking(versions));
+        return register().store(copies.stored(), versions, true).revision();
+    }
+
+    private PolicyRegister register() {
+        return new PolicyRegister(servers.etcd());
     }
 
     /** Puts a policy into words. */

@@ -52,7 +52,7 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
             return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer did not answer"));
         }
         if (answer.getLogs() == null) {
-            return List.of(StatusSurvey.unknown(Kind.ACCESS_LOG, ALL, "the analyzer is of an earlier release"));
+            return List.of(uncounted(ALL, "the analyzer is of an earlier release"));
         }
         // In a compressed replay, the bound passes in seconds of the clock.
         Duration bound = configuration
@@ -72,8 +72,12 @@ record LogHealth(AccessLogReport report, Instant now, Duration maxDelay) {
         return configured.stream()
                 .map(Region::name)
                 .filter(region -> report.getRegions().stream().noneMatch(log -> region.equals(log.getRegion())))
-                .map(region -> StatusSurvey.unknown(
-                        Kind.ACCESS_LOG, nameOf(region), "the analyzer was started without this region"));
+                .map(region -> uncounted(nameOf(region), "the analyzer was started without this region"));
+    }
+
+    /** The analyzer has answered, and needs an upgrade or a restart before it counts this log. */
+    private static Part uncounted(String name, String why) {
+        return new Part(Kind.ACCESS_LOG, name, Health.WARNING, "not known: " + why);
     }
 
     private static String nameOf(@Nullable String region) {

@@ -1,5 +1,6 @@
 package io.foreshard.operations;
 
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.DefaultRule;
@@ -41,9 +42,26 @@ public final class ServerChecks {
 
     public Set<String> missingTopics() {
         Set<String> missing = topics();
-        missing.removeAll(
-                askKafka("Describe", () -> servers.admin().listTopics().names()));
+        try {
+            missing.removeAll(
+                    askKafka("Describe", () -> servers.admin().listTopics().names()));
+        } catch (OperationException e) {
+            throw NoAnswer.explains(e) && allBrokersRefuse()
+                    ? new OperationException(
+                            OperationException.Kind.REFUSED, e.getMessage() + "; nothing listens there", e)
+                    : e;
+        }
         return missing;
+    }
+
+    /** Kafka's client reports a timeout also if its connections are refused. */
+    private boolean allBrokersRefuse() {
+        return Arrays.stream(configuration
+                        .kafka()
+                        .bootstrapServersFrom(servers.from())
+                        .split(",", -1))
+                .map(Endpoint::parse)
+                .allMatch(broker -> NoAnswer.refusesConnections(broker.host(), broker.port()));
     }
 
     public Set<String> topics() {

@@ -88,6 +88,7 @@ public record Status(
         JOB,
         ACCESS_LOG,
         DEAD_LETTERS,
-        MOVES
+        MOVES,
+        POLICIES
     }
 }

@@ -9,6 +9,7 @@ import io.foreshard.operations.Status.Part;
 import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.partitions.etcd.KeyRuleRegister;
 import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -49,6 +50,7 @@ record StatusSurvey(
         Answer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
         Answer<List<Part>> erasures = Answer.ask(threads, this::erasures);
 
+        Answer<List<Part>> policies = Answer.ask(threads, this::policies);
         List<Part> parts = new ArrayList<>();
         askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
         ofJobs.await(why -> {
@@ -59,9 +61,11 @@ record StatusSurvey(
         parts.add(deadLetters.get());
         Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
         live.map(StatusSurvey::judge).ifPresent(parts::add);
-        erasures.await(why -> {}).ifPresent(parts::addAll);
-
-        // The rows of etcd and Kafka say why controls or the ledger cannot be read.
+        erasures.await(why -> parts.add(unknown(Kind.MOVES, "erasures", why))).ifPresent(parts::addAll);
+        policies.await(why -> parts.add(unknown(Kind.POLICIES, "policies", why)))
+                .ifPresent(parts::addAll);
+        Optional<Controls> set = controls.await(why -> parts.add(unknown(Kind.ETCD, "pauses and holds", why)));
+        // The ledger says nothing about health, so it has no row.
         Health health = Collections.max(parts.stream().map(Part::health).toList());
         return new Status(
                 Instant.now(),
@@ -72,7 +76,7 @@ record StatusSurvey(
                         .filter(LiveMove::stuck)
                         .limit(MAX_STUCK_MOVES)
                         .toList(),
-                controls.await(why -> {}).map(Controls::all).orElse(List.of()),
+                set.map(Controls::all).orElse(List.of()),
                 ofLedger.await(why -> {}).orElse(null));
     }
 
@@ -100,7 +104,8 @@ record StatusSurvey(
             try {
                 return new Part(kind, name, Health.OK, check.get());
             } catch (RuntimeException e) {
-                return new Part(kind, name, Health.FAILED, OperationException.describe(e));
+                String why = OperationException.describe(e);
+                return NoAnswer.explains(e) ? unknown(kind, name, why) : new Part(kind, name, Health.FAILED, why);
             }
         });
     }
@@ -115,9 +120,9 @@ record StatusSurvey(
         });
     }
 
-    /** A part that cannot be asked may well be working. The server that is in the way has a row of its own. */
+    /** A part that cannot be asked may well be working. If another server is in the way, that has a row of its own. */
     static Part unknown(Kind kind, String name, String why) {
-        return new Part(kind, name, Health.WARNING, "not known: " + why);
+        return new Part(kind, name, Health.UNKNOWN, "not known: " + why);
     }
 
     private Part executors() {
@@ -177,6 +182,22 @@ record StatusSurvey(
         });
     }
 
+    /** Has a row only if a policy may not be in force. */
+    private List<Part> policies() {
+        PolicyRegister.Stored stored = new PolicyRegister(servers.etcd()).read();
+        if (stored.names().isEmpty()) {
+            return List.of();
+        }
+        List<String> findings = new ArrayList<>(new PolicyConfirmation(servers).missingProcesses(stored.revision()));
+        List<String> absent = stored.versions().unknownOf(stored.names());
+        if (!absent.isEmpty()) {
+            findings.add("etcd has only the names of " + absent + "; run foreshard init");
+        }
+        return findings.isEmpty()
+                ? List.of()
+                : List.of(new Part(Kind.POLICIES, "policies", Health.WARNING, String.join("; ", findings)));
+    }
+
     private List<Part> erasures() {
         Instant now = Instant.now();
         return new Erasures(servers.etcd())
@@ -207,6 +228,7 @@ record StatusSurvey(
         return switch (health) {
             case OK -> "All parts work.";
             case WARNING -> "Something needs attention: " + worst + ".";
+            case UNKNOWN -> "Something could not be checked: " + worst + ".";
             case FAILED -> "Something has failed: " + worst + ".";
         };
     }

@@ -51,7 +51,7 @@ class ItemExplainerTest {
         return new ItemExplainer(
                         underWay,
                         new JobReports(reports),
-                        Optional.of(new KnownPolicies.Content(policies, List.of())),
+                        Optional.of(new KnownPolicies.Content(policies, List.of(), List.of(), List.of())),
                         List.of())
                 .explain(new ItemFacts(
                         CART, true, home, Optional.empty(), Stream.of(migration).findFirst()));

@@ -115,7 +115,7 @@ class LogHealthTest {
     @Test
     void whatIsNotKnownIsAWarning() {
         assertEquals(
-                List.of("WARNING access logs: not known: the analyzer did not answer"),
+                List.of("UNKNOWN access logs: not known: the analyzer did not answer"),
                 rows(LogHealth.judge(CONFIGURATION, null)));
         assertEquals(
                 List.of("WARNING access logs: not known: the analyzer is of an earlier release"),

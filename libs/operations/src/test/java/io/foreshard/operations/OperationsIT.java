@@ -214,7 +214,7 @@ class OperationsIT {
                         .contains(new Status.Part(
                                 Status.Kind.ACCESS_LOG,
                                 "access logs",
-                                Health.WARNING,
+                                Health.UNKNOWN,
                                 "not known: the analyzer did not answer")),
                 status::toString);
 
@@ -223,6 +223,10 @@ class OperationsIT {
                         ReportingJob.ANALYZER, true, Optional.of(new JobHealth.Lag(2, Duration.ofMinutes(minutes))))
                 .health();
         assertEquals(List.of(Health.OK, Health.WARNING), List.of(behindBy.apply(4), behindBy.apply(6)));
+        assertEquals(
+                Health.UNKNOWN,
+                health.judge(ReportingJob.ANALYZER, false, Optional.of(new JobHealth.Lag(0, Duration.ZERO)))
+                        .health());
     }
 
     @Test

@@ -37,12 +37,14 @@ import picocli.CommandLine.Parameters;
             "0:Erased.",
             "1:An error.",
             "2:Wrong use.",
-            "3:No store knew this id, so check its spelling. Caches and jobs have forgotten it."
+            "3:No store knew this id, so check its spelling. Caches and jobs have forgotten it.",
+            "4:With --require-jobs: the data is erased, but a job has not confirmed that its state is."
         },
         footer = "%nExample: foreshard erase anna --yes --json > erasure.json")
 public final class EraseCommand extends DeploymentCommand {
 
     private static final int UNKNOWN_CUSTOMER = 3;
+    private static final int UNCONFIRMED = 4;
     private static final int MAX_TIMEOUT_SECONDS = 600;
 
     @Parameters(paramLabel = "CUSTOMER", description = "The customer's id, which is no pattern")
@@ -59,6 +61,9 @@ public final class EraseCommand extends DeploymentCommand {
             paramLabel = "SECONDS",
             description = "How long to wait for each of executors, sidecars and jobs; default: ${DEFAULT-VALUE}")
     private long timeoutSeconds = 10;
+
+    @Option(names = "--require-jobs", description = "Exit with 4 unless both jobs confirm the erasure")
+    private boolean requireJobs;
 
     @Override
     protected int run() throws InterruptedException {
@@ -79,6 +84,9 @@ public final class EraseCommand extends DeploymentCommand {
                 out().println(OperationsJson.text(record));
             } else {
                 record.print(out());
+            }
+            if (requireJobs && !record.unconfirmed().isEmpty()) {
+                return UNCONFIRMED;
             }
             return record.known() ? 0 : UNKNOWN_CUSTOMER;
         }

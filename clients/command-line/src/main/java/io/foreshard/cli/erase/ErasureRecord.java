@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param known whether a store or the shard map knew the customer
  * @param interruptedRunAt when an earlier run began that did not end; what it had erased is not counted here
+ * @param unconfirmed the jobs that have not answered, and may still have state of the customer
  */
 public record ErasureRecord(
         String customer,
@@ -22,7 +23,8 @@ public record ErasureRecord(
         @Nullable Instant interruptedRunAt,
         List<Erased> erased,
         List<Expiring> expires,
-        List<Staying> stays) {
+        List<Staying> stays,
+        List<String> unconfirmed) {
 
     /** @param what a plural noun */
     public record Erased(String place, String what, long count) {}
@@ -45,6 +47,8 @@ public record ErasureRecord(
         if (interruptedRunAt != null) {
             out.println("This completes a run of " + interruptedRunAt + ", whose counts are not included.");
         }
+        unconfirmed.forEach(
+                job -> out.println("UNKNOWN whether the " + job + " has erased its state: it has not answered."));
         int width = Stream.of(
                         erased.stream().map(Erased::place),
                         expires.stream().map(Expiring::place),

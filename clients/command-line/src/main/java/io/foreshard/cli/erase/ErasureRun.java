@@ -1,11 +1,12 @@
 package io.foreshard.cli.erase;
 
+import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
-import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.JobQueries;
+import io.foreshard.operations.KnownPolicies;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.erasure.CustomerErasure;
@@ -53,7 +54,11 @@ final class ErasureRun {
 
     ErasureRecord perform(ErasurePlan plan) throws InterruptedException {
         RecordWriter record = new RecordWriter(configuration, plan, Instant.now());
-        record.policies(new PolicyRecords(deployment).read().byId().values());
+        KnownPolicies.Content policies = new KnownPolicies(servers).read();
+        if (!policies.unread().isEmpty()) {
+            throw new CommandFailure(String.join("; ", policies.unread()));
+        }
+        record.policies(policies.byId().values());
         var retention = topics.retention();
 
         CustomerErasure erasure = CustomerErasure.begin(plan, servers.etcd(), stores, Instant.now());

@@ -38,6 +38,7 @@ final class RecordWriter {
     private final Instant startedAt;
     private final List<Erased> erased = new ArrayList<>();
     private final List<Expiring> expires = new ArrayList<>();
+    private final List<String> unconfirmed = new ArrayList<>();
     private final List<Staying> stays = new ArrayList<>();
     private final List<Staying> leftToOperator = new ArrayList<>();
 
@@ -139,6 +140,7 @@ final class RecordWriter {
             String place = job.name().toLowerCase(Locale.ROOT);
             CustomerReport answer = answers.get(job);
             if (answer == null) {
+                unconfirmed.add(place);
                 expires.add(new Expiring(
                         place,
                         "its state of the customer",
@@ -181,7 +183,8 @@ final class RecordWriter {
                         .orElse(null),
                 List.copyOf(erased),
                 List.copyOf(expires),
-                List.copyOf(stays));
+                List.copyOf(stays),
+                List.copyOf(unconfirmed));
     }
 
     private void topics(Map<String, Optional<Duration>> retention, Instant now) {

@@ -1,15 +1,16 @@
 package io.foreshard.cli.policy;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CommandGroup;
 import io.foreshard.cli.DeploymentCommand;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.operations.PolicyConfirmation;
+import io.foreshard.operations.Servers;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.time.Instant;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
             PolicyCommand.ListAll.class,
             PolicyCommand.Show.class,
             PolicyCommand.Remove.class,
+            PolicyCommand.Forget.class,
             TestCommand.class,
             ViolationsCommand.class
         })
@@ -43,24 +45,14 @@ public final class PolicyCommand extends CommandGroup {
                 content.byId().values().forEach(policy -> all.add(PolicyText.json(policy)));
                 out().println(all.toPrettyString());
             } else if (content.byId().isEmpty()) {
-                out().println("no policy is in force");
+                out().println(content.known().doubts().isEmpty() ? "no policy is in force" : "no policy is known");
             } else {
                 content.byId().values().forEach(policy -> out().println(PolicyText.line(policy)));
                 content.exemptions(deployment.configuration(), "").forEach(out()::println);
             }
-            content.unreadable().forEach(err()::println);
-            lost(content)
-                    .forEach(name -> err().println("policy '" + VisibleText.of(name)
-                            + "' was set and is not in Kafka any more: set or remove it again"));
-            return 0;
-        }
-
-        private SortedSet<String> lost(PolicyRecords.Content content) {
-            try (EtcdClient client = deployment.etcd()) {
-                SortedSet<String> names = new TreeSet<>(new PolicyRegister(client).names());
-                names.removeAll(content.byId().keySet());
-                return names;
-            }
+            content.known().unreadable().forEach(err()::println);
+            content.known().doubts().forEach(err()::println);
+            return content.known().doubts().isEmpty() ? 0 : 1;
         }
     }
 
@@ -75,7 +67,9 @@ public final class PolicyCommand extends CommandGroup {
 
         @Override
         protected int run() {
-            PlacementPolicy policy = new PolicyRecords(deployment).read().require(name);
+            PolicyRecords.Content content = new PolicyRecords(deployment).read();
+            PlacementPolicy policy = content.require(name);
+            content.known().doubts().forEach(err()::println);
             if (json) {
                 out().println(PolicyText.json(policy).toPrettyString());
             } else {
@@ -89,28 +83,43 @@ public final class PolicyCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = "Ends a policy. Data that it has moved stays where it is until the planner moves it.")
-    static final class Remove extends DeploymentCommand {
+    static final class Remove extends ChangeCommand {
 
         @Parameters(paramLabel = "NAME")
         private String name = "";
 
         @Override
+        protected int run() throws InterruptedException {
+            Change change = change(name, before -> {
+                if (!before.known().lost().contains(name)) {
+                    var unused = before.require(name);
+                }
+                return Optional.empty();
+            });
+            out().println((change.missing().isEmpty() ? "removed: " : "removed, but not confirmed: ")
+                    + VisibleText.of(name));
+            return conclude(change);
+        }
+    }
+
+    @Command(
+            name = "forget",
+            description =
+                    "Stops waiting for the sidecars of a host that have ended without signing off. One that still runs counts again when it reaches etcd.")
+    static final class Forget extends DeploymentCommand {
+
+        @Parameters(paramLabel = "HOST", description = "As policy set names it")
+        private String host = "";
+
+        @Override
         protected int run() {
-            PolicyRecords records = new PolicyRecords(deployment);
-            PolicyRecords.Content content = records.read();
-            try (EtcdClient client = deployment.etcd()) {
-                PolicyRegister register = new PolicyRegister(client);
-                PlacementPolicy policy =
-                        register.names().contains(name) && !content.byId().containsKey(name)
-                                ? PlacementPolicy.newBuilder().setId(name).build()
-                                : content.require(name);
-                records.publish(PlacementPolicy.newBuilder(policy)
-                        .setDeleted(true)
-                        .setUpdatedAt(Instant.now().toEpochMilli())
-                        .build());
-                register.remove(name);
+            try (Servers servers = deployment.servers()) {
+                List<String> forgotten = new PolicyConfirmation(servers).forget(host);
+                if (forgotten.isEmpty()) {
+                    throw new CommandFailure("no sidecar on '" + host + "' has lost contact with etcd");
+                }
+                forgotten.forEach(sidecar -> out().println("forgotten: " + VisibleText.of(sidecar)));
             }
-            out().println("removed: " + VisibleText.of(name));
             return 0;
         }
     }

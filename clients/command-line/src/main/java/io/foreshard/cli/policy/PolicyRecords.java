@@ -2,7 +2,6 @@ package io.foreshard.cli.policy;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
-import io.foreshard.cli.Publication;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.PolicySet;
@@ -10,7 +9,6 @@ import io.foreshard.operations.KnownPolicies;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.util.List;
@@ -19,13 +17,14 @@ import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** The topic {@code placement-policies}, as commands read and write it. For one thread. */
+/** The policies, as commands read and change them. For one thread. */
 public final class PolicyRecords {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -38,17 +37,16 @@ public final class PolicyRecords {
         this.topic = deployment.topicName(Topic.PLACEMENT_POLICIES);
     }
 
-    /**
-     * What the topic holds now.
-     *
-     * @param byId the policies in force, by name
-     * @param unreadable a line for each record that no process can use
-     */
-    public record Content(SortedMap<String, PlacementPolicy> byId, List<String> unreadable) {
+    /** The policies as they are now. */
+    public record Content(KnownPolicies.Content known) {
+
+        public SortedMap<String, PlacementPolicy> byId() {
+            return known.byId();
+        }
 
         /** The same as processes apply it. */
         public PolicySet toPolicySet() {
-            return new KnownPolicies.Content(byId, unreadable).toPolicySet();
+            return known.toPolicySet();
         }
 
         /**
@@ -67,31 +65,23 @@ public final class PolicyRecords {
 
         /** @throws CommandFailure naming those that exist, if there is none of this name */
         PlacementPolicy require(String name) {
-            return Optional.ofNullable(byId.get(name))
+            return Optional.ofNullable(byId().get(name))
                     .orElseThrow(() -> new CommandFailure("no policy '" + name + "'; "
-                            + (byId.isEmpty() ? "there is none" : "there are " + byId.keySet())));
+                            + (byId().isEmpty() ? "there is none" : "there are " + byId().keySet())
+                            + known.doubts().stream().map(doubt -> "; " + doubt).collect(Collectors.joining())));
         }
     }
 
-    /** Reads the whole topic. */
     public Content read() {
         try (Servers servers = deployment.servers()) {
-            KnownPolicies.Content content = new KnownPolicies(servers).read();
-            return new Content(content.byId(), content.unreadable());
-        } catch (KafkaException | OperationException e) {
-            throw new CommandFailure("topic '" + topic + "' cannot be read: " + e.getMessage(), e);
+            return new Content(new KnownPolicies(servers).read());
+        } catch (OperationException e) {
+            throw new CommandFailure("the policies are not known: " + e.getMessage(), e);
         }
     }
 
-    /** Publishes a policy; returns when Kafka has it. */
-    void publish(PlacementPolicy policy) {
-        requireCompaction();
-        Publication.send(
-                deployment, Topic.PLACEMENT_POLICIES, RecordKeys.of(policy), PlacementPolicy.class, List.of(policy));
-    }
-
-    /** Kafka deletes the records of other topics after some days, and the policies would end without anybody's decision. */
-    private void requireCompaction() {
+    /** Kafka deletes the records of other topics after some days, and the planner and earlier releases would miss the policies. */
+    void requireCompaction() {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try (Admin admin = Admin.create(deployment.kafka())) {
             var settings = admin.describeConfigs(List.of(resource)).all().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -1,15 +1,11 @@
 package io.foreshard.cli.policy;
 
-import io.foreshard.cli.CommandFailure;
-import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.time.Duration;
@@ -30,7 +26,7 @@ import picocli.CommandLine.TypeConversionException;
             "Patterns: * is any text, ? one character, \\ takes the next character literally. Of the policies that match an item"
                     + " the narrowest counts. Without --regions, --pin or --exempt it keeps the regions and the pin of the wider ones."
         })
-final class SetCommand extends DeploymentCommand {
+final class SetCommand extends ChangeCommand {
 
     @Parameters(paramLabel = "NAME")
     private String name = "";
@@ -80,26 +76,20 @@ final class SetCommand extends DeploymentCommand {
     }
 
     @Override
-    protected int run() {
+    protected int run() throws InterruptedException {
         PlacementPolicy policy = toRecord();
         PolicyChecks.violation(policy, deployment.configuration()).ifPresent(violation -> {
             throw wrongUse(violation);
         });
-        PolicyRecords records = new PolicyRecords(deployment);
-        PolicySet before = records.read().toPolicySet();
-        records.publish(exempt ? policy : keepingWiderResidency(policy, before));
-        try (EtcdClient client = deployment.etcd()) {
-            new PolicyRegister(client).add(name);
-        }
-        PolicyRecords.Content after = records.read();
-        PlacementPolicy published = after.byId().get(name);
-        if (published == null) {
-            throw new CommandFailure("policy '" + name + "' was removed again by somebody else");
-        }
-        out().println("in force: " + PolicyText.line(published));
+        Change change = change(
+                name, before -> Optional.of(exempt ? policy : keepingWiderResidency(policy, before.toPolicySet())));
+        PolicyRecords.Content after = change.after();
+        PlacementPolicy published = after.require(name);
+        out().println((change.missing().isEmpty() ? "in force: " : "stored, but not confirmed: ")
+                + PolicyText.line(published));
         OperatorPolicy now = PoliciesInForce.toPolicy(published);
         if (now.inheritsResidency()) {
-            warnOfReplacedResidency(before);
+            warnOfReplacedResidency(change.before().toPolicySet());
             after.toPolicySet()
                     .widerThan(now)
                     .filter(OperatorPolicy::restricts)
@@ -107,7 +97,7 @@ final class SetCommand extends DeploymentCommand {
                             + wide.customerPattern() + ": " + PolicyText.residency(wide))));
         }
         after.exemptions(deployment.configuration(), name).forEach(line -> err().println("warning: " + line));
-        return 0;
+        return conclude(change);
     }
 
     /**

@@ -43,6 +43,7 @@ final class TestCommand extends DeploymentCommand {
         boolean isItem = subject.contains(":");
         ItemId item = isItem ? deployment.item(subject) : new ItemId(subject, "-");
         PolicyRecords.Content content = new PolicyRecords(deployment).read();
+        content.known().doubts().forEach(err()::println);
         if (!isItem) {
             content.byId().values().removeIf(policy -> !policy.getItemPattern().equals("*"));
         }

@@ -22,6 +22,7 @@ import io.foreshard.runtime.VisibleText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Looks through all stores and caches for items that are where a policy forbids them, and shows what becomes of each.",
             "Also lists the narrower policies that exempt items from a wider one.",
-            "Exit status 0 if there are none, 3 if there are or a partition did not answer."
+            "Exit status 0 if there are none, 3 if there are or if it could not look everywhere; lines that begin with UNKNOWN say where."
         })
 final class ViolationsCommand extends DeploymentCommand {
 
@@ -46,6 +47,9 @@ final class ViolationsCommand extends DeploymentCommand {
 
     @Option(names = "--json", description = "As a JSON array")
     private boolean json;
+
+    @Option(names = "--stores-only", description = "Leaves out the caches, for hosts that cannot reach them")
+    private boolean storesOnly;
 
     @Override
     protected int run() {
@@ -69,17 +73,22 @@ final class ViolationsCommand extends DeploymentCommand {
             Function<Violation, String> status = found.violations().isEmpty()
                     ? violation -> ""
                     : new ViolationStatus(deployment, etcd, stores, found.violations())::of;
-            List<CachedCopy> cached = findInCaches(content, policyOf);
+            List<String> unknown = new ArrayList<>(content.known().doubts());
+            found.unread().forEach(why -> unknown.add("not looked through: " + why));
+            List<CachedCopy> cached = storesOnly ? List.of() : findInCaches(content, policyOf, unknown::add);
             print(content, found, cached, status);
-            return found.isClean() && cached.isEmpty() ? 0 : VIOLATED;
+            unknown.forEach(why -> err().println("UNKNOWN " + VisibleText.of(why)));
+            return found.isClean() && cached.isEmpty() && unknown.isEmpty() ? 0 : VIOLATED;
         } finally {
             stores.forEach(PartitionStore::close);
         }
     }
 
-    /** Only a sidecar of a region removes copies there. Operators cannot always reach the caches, so one that does not answer is only a warning. */
+    /** Only a sidecar of a region removes copies there. A cache is asked only if a policy forbids its region. */
     private List<CachedCopy> findInCaches(
-            PolicyRecords.Content content, Function<ItemId, Optional<OperatorPolicy>> policyOf) {
+            PolicyRecords.Content content,
+            Function<ItemId, Optional<OperatorPolicy>> policyOf,
+            Consumer<String> onUnknown) {
         List<CachedCopy> copies = new ArrayList<>();
         deployment.configuration().caches().forEach((region, cache) -> {
             if (content.byId().values().stream()
@@ -98,7 +107,7 @@ final class ViolationsCommand extends DeploymentCommand {
                             policyOf.apply(item).orElseThrow().residencyId()));
                 }
             } catch (StoreException e) {
-                err().println("warning: the cache of " + region + " was not looked through: " + e.getMessage());
+                onUnknown.accept("the cache of " + region + " was not looked through: " + e.getMessage());
             }
         });
         return copies;
@@ -140,8 +149,7 @@ final class ViolationsCommand extends DeploymentCommand {
             }
         }
         content.exemptions(deployment.configuration(), name).forEach((json ? err() : out())::println);
-        found.unread().forEach(why -> err().println("not looked through: " + VisibleText.of(why)));
-        content.unreadable().forEach(err()::println);
+        content.known().unreadable().forEach(err()::println);
     }
 
     private static ObjectNode json(Violation violation, String status) {

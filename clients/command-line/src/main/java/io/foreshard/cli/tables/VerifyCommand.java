@@ -3,6 +3,7 @@ package io.foreshard.cli.tables;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.CustomerVerification;
 import io.foreshard.partitions.tables.CustomerVerification.Report;
@@ -17,7 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description = {
             "Runs the proofs of a move for one customer, and prints count and checksum of its rows in every partition. Changes nothing.",
-            "The exit code is 1 unless exactly one partition is the home, or if a move or the deletion of an old copy would be refused."
+            "The exit code is 1 unless exactly one partition is the home, or if a move or the deletion of an old copy would be refused.",
+            "It is also 1 if a partition could not be checked, which a line with UNKNOWN says."
         })
 final class VerifyCommand extends DeploymentCommand {
 
@@ -33,17 +35,28 @@ final class VerifyCommand extends DeploymentCommand {
         boolean clear = true;
         boolean found = false;
         for (ItemId item : items(configuration)) {
-            List<Report> reports = CustomerVerification.of(item, partitions);
             out().println(item.key());
+            List<Report> reports;
+            try {
+                reports = CustomerVerification.of(item, partitions);
+            } catch (StoreException e) {
+                if (!e.code().isRetryable()) {
+                    throw e;
+                }
+                out().println("UNKNOWN " + e.getMessage());
+                clear = false;
+                continue;
+            }
+            boolean moving = reports.stream().anyMatch(report -> report.standing() == Standing.MOVING);
             List<Report> homes = reports.stream()
                     .filter(report -> report.standing() == Standing.HOME)
                     .toList();
             Optional<Report> home = homes.size() == 1 ? Optional.of(homes.get(0)) : Optional.empty();
             reports.forEach(report -> print(report, home));
             if (home.isEmpty()) {
-                out().println("FAILED  " + withoutOneHome(homes, reports));
+                out().println((moving && homes.isEmpty() ? "UNKNOWN " : "FAILED  ") + withoutOneHome(homes, moving));
             }
-            clear &= home.isPresent();
+            clear &= home.isPresent() && !moving;
             clear &= reports.stream().allMatch(report -> report.refusal().isEmpty());
             found |= reports.stream().anyMatch(report -> !report.tables().isEmpty());
         }
@@ -72,12 +85,12 @@ final class VerifyCommand extends DeploymentCommand {
         }
     }
 
-    private static String withoutOneHome(List<Report> homes, List<Report> reports) {
+    private static String withoutOneHome(List<Report> homes, boolean moving) {
         if (!homes.isEmpty()) {
             return "the customer has " + homes.size() + " homes, which all accept its writes: "
                     + homes.stream().map(Report::partition).toList() + "; one of them has failed over or was restored";
         }
-        return reports.stream().anyMatch(report -> report.standing() == Standing.MOVING)
+        return moving
                 ? "no partition is the customer's home at this moment; run this again when foreshard migrations shows"
                         + " that its move has ended"
                 : "no partition is the customer's home; a store has failed over or was restored, and has lost a move";
@@ -85,9 +98,10 @@ final class VerifyCommand extends DeploymentCommand {
 
     /** @param home empty unless there is exactly one */
     private void print(Report report, Optional<Report> home) {
+        String state = report.standing() == Standing.MOVING ? "UNKNOWN " : "ok      ";
         out().println(report.refusal()
                 .map(why -> "BLOCKS  " + report.partition() + ": " + why)
-                .orElseGet(() -> "ok      " + report.partition() + ": " + verdict(report, home)));
+                .orElseGet(() -> state + report.partition() + ": " + verdict(report, home)));
         int width = report.tables().stream()
                 .mapToInt(rows -> rows.table().length())
                 .max()
@@ -101,7 +115,7 @@ final class VerifyCommand extends DeploymentCommand {
     private static String verdict(Report report, Optional<Report> home) {
         return switch (report.standing()) {
             case HOME -> "the home; no row that would stay references the customer's rows";
-            case MOVING -> "a move of the customer is under way";
+            case MOVING -> "a move of the customer is under way, so the proofs were not run";
             case ELSEWHERE ->
                 oldCopy(report, home) + home.map(one -> arrival(report, one)).orElse("");
         };

@@ -102,6 +102,7 @@ final class EraseCommandIT {
                 List.of(
                         "etcd /foreshard/map/BUCKET/c/zoe",
                         "etcd /foreshard/map/BUCKET/i/zoe:shop",
+                        "etcd /foreshard/policy-version/vip",
                         "eu-1 foreshard.customer_owner",
                         "eu-1 foreshard.item",
                         "eu-1 foreshard.item",
@@ -126,6 +127,7 @@ final class EraseCommandIT {
         assertEquals(List.of("the id in 2 entries of the shard map"), texts(record, "stays", "etcd"));
         assertEquals(List.of("policy vip, which names the customer"), texts(record, "stays", "policies"));
         assertEquals(List.of("its state of the customer"), texts(record, "expires", "planner"));
+        assertEquals("[\"analyzer\",\"planner\"]", record.path("unconfirmed").toString());
         assertEquals(4, count(record, "eu-1", "values"));
         assertEquals(1, count(record, "eu-1", "rows of shop"));
         assertEquals(1, count(record, "us-1", "rows of shop"));
@@ -228,6 +230,9 @@ final class EraseCommandIT {
         assertEquals(2, deployment.attempt("erase", "", "--yes").code());
         assertEquals(
                 3, deployment.attempt("erase", "kmi", "--yes", "--timeout", "1").code());
+        Outcome strict = deployment.attempt("erase", "kmj", "--yes", "--timeout", "1", "--require-jobs");
+        assertEquals(4, strict.code());
+        assertTrue(strict.text().contains("UNKNOWN whether the planner has erased"), strict.text());
         assertEquals("kept", get("eu", "kim:profile"));
     }
 

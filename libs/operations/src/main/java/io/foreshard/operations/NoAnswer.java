@@ -1,0 +1,61 @@
+package io.foreshard.operations;
+
+import com.google.common.base.Throwables;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/** Separates a server that gave no answer in time, and may well be working, from one that is known to have failed. */
+public final class NoAnswer {
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
+
+    private NoAnswer() {}
+
+    /** Returns whether the failure is only the lack of an answer. A refused connection is an answer. */
+    public static boolean explains(Throwable failure) {
+        if (failure instanceof OperationException known && known.kind() == OperationException.Kind.REFUSED) {
+            return false;
+        }
+        List<Throwable> causes = Throwables.getCausalChain(failure).stream()
+                .flatMap(cause -> Stream.concat(Stream.of(cause), Arrays.stream(cause.getSuppressed())))
+                .toList();
+        return causes.stream().anyMatch(NoAnswer::isTimeout) && causes.stream().noneMatch(NoAnswer::isRefusal);
+    }
+
+    private static boolean isTimeout(Throwable cause) {
+        return cause instanceof TimeoutException
+                || cause instanceof SocketTimeoutException
+                || cause instanceof org.apache.kafka.common.errors.TimeoutException
+                || (cause instanceof ControlPlaneException etcd && etcd.code() == ControlPlaneException.Code.TIMEOUT)
+                || (cause instanceof StoreException store && store.code() == StoreException.Code.OUTCOME_UNKNOWN)
+                // Drivers and pools report some of their timeouts only in words.
+                || (cause.getCause() == null && saysTimedOut(cause));
+    }
+
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof ConnectException && !saysTimedOut(cause);
+    }
+
+    private static boolean saysTimedOut(Throwable cause) {
+        return String.valueOf(cause.getMessage()).contains("timed out");
+    }
+
+    /** Returns whether the host answers that nothing listens on the port. */
+    static boolean refusesConnections(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
+            return false;
+        } catch (IOException e) {
+            return isRefusal(e);
+        }
+    }
+}
