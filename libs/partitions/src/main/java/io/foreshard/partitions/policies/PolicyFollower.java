@@ -34,12 +34,15 @@ import org.slf4j.LoggerFactory;
 public final class PolicyFollower implements AutoCloseable {
 
     /** Each round makes one small request while nothing changes. */
-    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration ETCD_EVERY = Duration.ofMillis(250);
+
+    /** A program that publishes a policy gets no confirmation, and relies on its taking effect within a second. */
+    private static final Duration TOPIC_EVERY = Duration.ofMillis(100);
 
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFollower.class);
 
     /** A topic that was created anew can end at the same offset, so it is read after this many rounds in any case. */
-    private static final int MAX_SKIPPED_READS = 120;
+    private static final int MAX_SKIPPED_READS = 300;
 
     private final PolicyRegister register;
     private final PolicyReceipts receipts;
@@ -92,9 +95,9 @@ public final class PolicyFollower implements AutoCloseable {
 
     public List<Task> tasks() {
         return List.of(
-                Task.every("policies-etcd", INTERVAL, this::followEtcd)
+                Task.every("policies-etcd", ETCD_EVERY, this::followEtcd)
                         .failureMeans("changes of the policies are not confirmed at present"),
-                Task.every("policies-topic", INTERVAL, this::followTopic)
+                Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
                         .failureMeans("policies that programs publish are not read at present"));
     }
 
