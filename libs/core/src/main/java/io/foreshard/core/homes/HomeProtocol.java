@@ -1,0 +1,70 @@
+package io.foreshard.core.homes;
+
+import io.foreshard.core.homes.HomeTable.Condition;
+import io.foreshard.core.homes.HomeTable.Row;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes where a customer's items are created, so that at no time two stores accept a first write. It reserves an epoch in etcd, closes the present home,
+ * transfers the records of the items, opens the next home, and publishes the customer's entry. A customer without items has no records to transfer, and no
+ * existing item changes its owner.
+ *
+ * <p>A driver performs {@link HomeChange#effect} and passes the answer to {@link #step}, until the change has ended. It may stop after any step, and any process
+ * may repeat a step however late: several that work on one reservation end at the same home. Immutable.
+ *
+ * @param maxItemsWhileClosed the records of a customer with more items are transferred once before the closing too, so that little is left for the pause
+ */
+public record HomeProtocol(int maxItemsWhileClosed) {
+
+    /** The entries of this many items fit into one transaction of etcd. */
+    public static final HomeProtocol DEFAULT = new HomeProtocol(100);
+
+    /** Each lost race means that another process has got further. */
+    static final int MAX_ATTEMPTS = 10;
+
+    /**
+     * Returns the state that the answer to the change's effect leads to.
+     *
+     * @throws IllegalStateException if the signal is no answer to that effect
+     */
+    public HomeChange step(HomeChange change, HomeSignal signal) {
+        List<Row> rows = HomeTable.ROWS.stream()
+                .filter(row -> row.from() == change.phase() && row.on() == signal.kind())
+                .toList();
+        if (rows.isEmpty()) {
+            throw new IllegalStateException(change + " does not expect " + signal.kind());
+        }
+        HomeChange informed = change.informedBy(signal);
+        HomePhase to = rows.stream()
+                .filter(row -> holds(row.when(), informed))
+                .findFirst()
+                .orElseThrow()
+                .to();
+        boolean givesUp = to == HomePhase.LOOKING && change.attempt() == MAX_ATTEMPTS;
+        return informed.enter(givesUp ? HomePhase.CONTENDED : to);
+    }
+
+    private boolean holds(Condition condition, HomeChange change) {
+        HomeGoal goal = change.goal();
+        HomeFacts facts = change.facts();
+        Optional<String> handover = facts.reservation().flatMap(Reservation::handover);
+        return switch (condition) {
+            case ALWAYS -> true;
+            case MUST_BE_EMPTY -> goal instanceof HomeGoal.AllowedHome;
+            case RULED_OUT_BY_MAP ->
+                goal instanceof HomeGoal.AllowedHome && facts.view().hasItems();
+            case HANDOVER_RESERVED -> handover.isPresent();
+            case ASSIGNMENT_RESERVED -> facts.reservation().isPresent() && handover.isEmpty();
+            case MAP_BEHIND -> change.lostHome().isPresent();
+            case GOAL_MET -> facts.needed().isEmpty();
+            case ANY_ITEM -> !facts.items().atPresent().isEmpty();
+            case MANY_ITEMS -> facts.items().atPresent().size() > maxItemsWhileClosed;
+            case LIST_FINAL -> facts.items().isFinal();
+            case ANY_HOME_SUFFICES -> goal instanceof HomeGoal.FirstHome || goal instanceof HomeGoal.Completion;
+            case TARGET_REACHED ->
+                goal instanceof HomeGoal.Handover wanted
+                        && wanted.target().equals(facts.home().partition());
+        };
+    }
+}

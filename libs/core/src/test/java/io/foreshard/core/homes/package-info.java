@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.core.homes;
+
+import org.jspecify.annotations.NullMarked;
