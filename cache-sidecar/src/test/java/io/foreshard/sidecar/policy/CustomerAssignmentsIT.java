@@ -44,6 +44,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -51,6 +53,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** A real etcd, and stores that are the rules of core and nothing else. */
 class CustomerAssignmentsIT {
@@ -137,13 +140,19 @@ class CustomerAssignmentsIT {
 
     /** The first of these calls lists the customer's items, the second and third assign. */
     private static PartitionStore failingAfter(PartitionStore store, AtomicInteger calls, int last) {
+        return beforeEachCall(store, () -> {
+            if (calls.incrementAndGet() >= last) {
+                throw new StoreException(StoreException.Code.UNREACHABLE, "a test", null);
+            }
+        });
+    }
+
+    private static PartitionStore beforeEachCall(PartitionStore store, Executable action) {
         return (PartitionStore) Proxy.newProxyInstance(
                 PartitionStore.class.getClassLoader(),
                 new Class<?>[] {PartitionStore.class},
                 (proxy, method, arguments) -> {
-                    if (calls.incrementAndGet() >= last) {
-                        throw new StoreException(StoreException.Code.UNREACHABLE, "a test", null);
-                    }
+                    action.execute();
                     try {
                         return method.invoke(store, arguments);
                     } catch (InvocationTargetException e) {
@@ -185,6 +194,45 @@ class CustomerAssignmentsIT {
         assertEquals(byRule, homes.remove("new-0"), "it has data");
         assertEquals(customers.size() - 1, homes.size());
         homes.forEach((customer, home) -> assertIsHome(home, customer));
+    }
+
+    @Test
+    void five_hundred_new_customers_wait_for_two_round_trips_to_the_stores() {
+        AtomicInteger roundTrips = new AtomicInteger();
+        // A call is answered only while the call for the other pair of stores is in flight too.
+        CyclicBarrier together = new CyclicBarrier(2, roundTrips::incrementAndGet);
+        Map<PartitionId, PartitionStore> stores = new HashMap<>();
+        STORES.forEach((id, store) ->
+                stores.put(id, beforeEachCall(store, () -> together.await(30, TimeUnit.SECONDS))));
+        Map<String, PartitionId> wanted = IntStream.range(0, 500)
+                .boxed()
+                .collect(Collectors.toMap(i -> "pipelined-" + i, i -> i % 2 == 0 ? EU : UK));
+        Map<String, PartitionId> settled = new HashMap<>();
+        long before = etcd.revision();
+
+        new CustomerAssignments(etcd, stores).assignNew(wanted, (id, home) -> settled.put(id, home.partition()));
+
+        assertEquals(wanted, settled);
+        assertEquals(2, roundTrips.get());
+        assertEquals(10, etcd.revision() - before, "a hundred reservations or entries share a transaction");
+    }
+
+    @Test
+    void a_next_home_that_is_not_configured_closes_nothing_and_holds_up_no_other_customer() {
+        Map<PartitionId, PartitionStore> stores = new HashMap<>(STORES);
+        stores.remove(UK);
+        Map<String, Home> settled = new HashMap<>();
+
+        assertThrows(
+                StoreException.class,
+                () -> new CustomerAssignments(etcd, stores)
+                        .assignNew(Map.of("placed", EU, "stranded", UK), settled::put));
+
+        assertIsHome(requireNonNull(settled.remove("placed")), "placed");
+        assertEquals(Map.of(), settled);
+        assertTrue(accepts(byRule, "stranded"));
+        new CustomerAssignments(etcd, STORES).completeAll();
+        assertEquals(byRule, new ShardMap(etcd).homeOfCustomer("stranded"));
     }
 
     @Test

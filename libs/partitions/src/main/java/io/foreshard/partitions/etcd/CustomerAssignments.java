@@ -1,30 +1,25 @@
 package io.foreshard.partitions.etcd;
 
-import com.google.common.collect.Lists;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.homes.HomeChange;
+import io.foreshard.core.homes.HomeGoal;
+import io.foreshard.core.homes.HomePhase;
+import io.foreshard.core.homes.HomeProtocol;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.Reservations.Seen;
-import io.foreshard.partitions.etcd.Reservations.Wanted;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
- * Changes where a customer's items are created; {@link Handover} adds the steps for a customer that has items. There are three steps, so that at no time two stores accept a first
- * write: reserve an epoch in etcd; assign the customer in the present home, which refuses if it holds an item, and then in the next one;
- * publish the entry in the map. Other stores need not know: they redirect to the home by the default rule, and each home redirects to the
- * next one.
+ * Changes where a customer's items are created. Each method stands for one {@link HomeGoal}: {@link HomeProtocol} decides the steps, and {@link HomeDriver}
+ * performs them.
  *
  * <p>Every step may be repeated, and by any process: several that do it concurrently end at the same home, and what a crash has left
  * behind is continued. Thread-safe; calls block.
@@ -34,20 +29,13 @@ public final class CustomerAssignments {
     /** The most customers of one {@link #assignNew}. */
     public static final int MAX_CUSTOMERS = 500;
 
-    /** Each lost race means that another process has got further. */
-    private static final int MAX_ATTEMPTS = 10;
-
-    private final EtcdClient client;
-    private final Keys keys;
     private final Reservations reservations;
-    private final Map<PartitionId, ? extends PartitionStore> stores;
+    private final HomeEffects effects;
 
     /** @param stores all partitions; they stay the caller's to close */
     public CustomerAssignments(EtcdClient client, Map<PartitionId, ? extends PartitionStore> stores) {
-        this.client = client;
-        this.keys = client.keys();
         this.reservations = new Reservations(client);
-        this.stores = stores;
+        this.effects = new HomeEffects(reservations, stores);
     }
 
     /**
@@ -61,29 +49,7 @@ public final class CustomerAssignments {
      * @throws StoreException if one of the two stores does not answer; call again
      */
     public Optional<Home> assign(String customerId, Home known, PartitionId wanted, Predicate<PartitionId> isAllowed) {
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            Seen seen = reservations.see(customerId);
-            if (seen.hasItems()) {
-                return Optional.empty();
-            }
-            if (seen.reservation().isEmpty() && seen.present().epoch() < known.epoch()) {
-                publish(customerId, seen.presentRevision(), known);
-                continue;
-            }
-            if (seen.reservation().isEmpty() && isAllowed.test(seen.present().partition())) {
-                return Optional.of(seen.present());
-            }
-            if (seen.reservation().isEmpty()
-                    && hasData(customerId, seen.present().partition())) {
-                return Optional.empty();
-            }
-            Optional<Reservation> reservation =
-                    seen.reservation().or(() -> reserve(new Wanted(seen, wanted, Optional.empty())));
-            if (reservation.isPresent() && !complete(reservation.get())) {
-                return Optional.empty();
-            }
-        }
-        throw contended(customerId);
+        return reach(customerId, new HomeGoal.AllowedHome(known, wanted, isAllowed));
     }
 
     /**
@@ -96,16 +62,7 @@ public final class CustomerAssignments {
      * @throws StoreException if one of the two stores does not answer; call again
      */
     public Home handOver(String customerId, PartitionId target, String name) {
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            Seen seen = reservations.see(customerId);
-            if (seen.reservation().isEmpty() && seen.present().partition().equals(target)) {
-                return seen.present();
-            }
-            seen.reservation()
-                    .or(() -> reserve(new Wanted(seen, target, Optional.of(name))))
-                    .ifPresent(this::complete);
-        }
-        throw contended(customerId);
+        return reach(customerId, new HomeGoal.Handover(target, name)).orElseThrow();
     }
 
     /**
@@ -123,46 +80,18 @@ public final class CustomerAssignments {
      * @throws StoreException if a store did not answer
      */
     public void handOverAll(Map<String, Destination> wanted, Consumer<String> done) {
-        Map<String, Destination> left = new HashMap<>(wanted);
-        List<Wanted> toReserve = new ArrayList<>();
-        for (Seen seen : reservations.see(List.copyOf(wanted.keySet()))) {
-            Destination to = Objects.requireNonNull(wanted.get(seen.customerId()));
-            if (seen.reservation().isEmpty() && !seen.present().partition().equals(to.partition())) {
-                toReserve.add(new Wanted(seen, to.partition(), Optional.of(to.name())));
-            }
-        }
-        complete(reservations.reserve(toReserve), (customerId, home) -> {
+        List<HomeChange> changes = begin(wanted, to -> new HomeGoal.Handover(to.partition(), to.name()));
+        List<HomeChange> ended = run(changes, (customerId, home) -> {
             Destination to = Objects.requireNonNull(wanted.get(customerId));
             if (home.partition().equals(to.partition())) {
-                left.remove(customerId);
                 done.accept(customerId);
             }
         });
-        // Other processes were working on these. One that cannot be handed over must not keep the others from it.
-        ControlPlaneException failure = null;
-        for (Map.Entry<String, Destination> one : left.entrySet()) {
-            try {
-                Home unused = handOver(
-                        one.getKey(), one.getValue().partition(), one.getValue().name());
-                done.accept(one.getKey());
-            } catch (ControlPlaneException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
-    }
-
-    private static ControlPlaneException contended(String customerId) {
-        return new ControlPlaneException(
-                ControlPlaneException.Code.OVERLOADED,
-                "the home of customer " + customerId + " was changed by others all the time; try again"
-                        + " (if etcd was restored from a backup, run foreshard map restore)");
+        ended.forEach(CustomerAssignments::requireUncontended);
     }
 
     /**
-     * Gives new customers their first homes, with three round trips to etcd and one to each store for all of them. A customer that has a home
+     * Gives new customers their first homes, with three round trips to etcd and two to the stores for all of them. A customer that has a home
      * of its own by now, or is getting one from another process, keeps that one.
      *
      * @param wanted by customer, at most {@link #MAX_CUSTOMERS}. The home by the rule must have answered for each of them: a map that was restored from a
@@ -172,28 +101,7 @@ public final class CustomerAssignments {
      * @throws StoreException if a store did not answer, after all others were tried
      */
     public void assignNew(Map<String, PartitionId> wanted, BiConsumer<String, Home> settled) {
-        Set<String> left = new HashSet<>(wanted.keySet());
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS && !left.isEmpty(); attempt++) {
-            List<Reservation> reserved = new ArrayList<>();
-            List<Wanted> toReserve = new ArrayList<>();
-            for (Seen seen : reservations.see(List.copyOf(left))) {
-                PartitionId next =
-                        wanted.getOrDefault(seen.customerId(), seen.present().partition());
-                if (seen.reservation().isPresent()) {
-                    reserved.add(seen.reservation().get());
-                } else if (seen.presentRevision() > 0
-                        || seen.hasItems()
-                        || next.equals(seen.present().partition())) {
-                    left.remove(seen.customerId());
-                    settled.accept(seen.customerId(), seen.present());
-                } else {
-                    toReserve.add(new Wanted(seen, next, Optional.empty()));
-                }
-            }
-            reserved.addAll(reservations.reserve(toReserve));
-            reserved.forEach(reservation -> left.remove(reservation.customerId()));
-            complete(reserved, settled);
-        }
+        var unused = run(begin(wanted, HomeGoal.FirstHome::new), settled);
     }
 
     /**
@@ -206,104 +114,35 @@ public final class CustomerAssignments {
     }
 
     void completeAll(List<String> customerIds) {
-        List<Reservation> found = reservations.see(customerIds).stream()
-                .flatMap(seen -> seen.reservation().stream())
+        List<HomeChange> changes = customerIds.stream()
+                .map(customerId -> HomeChange.begin(customerId, new HomeGoal.Completion()))
                 .toList();
-        complete(found, (customerId, home) -> {});
+        var unused = run(changes, (customerId, home) -> {});
     }
 
-    /** Saves the reservation for most customers that have items already. Deleted items are not listed, but they count in the store. */
-    private boolean hasData(String customerId, PartitionId present) {
-        return !store(present).list(customerId, Optional.empty(), 1).isEmpty();
+    private Optional<Home> reach(String customerId, HomeGoal goal) {
+        HomeChange ended = run(List.of(HomeChange.begin(customerId, goal)), (id, home) -> {})
+                .get(0);
+        requireUncontended(ended);
+        return ended.home();
     }
 
-    /** Empty if another process was faster. */
-    private Optional<Reservation> reserve(Wanted wanted) {
-        return reservations.reserve(List.of(wanted)).stream().findFirst();
+    private static <T> List<HomeChange> begin(Map<String, T> wanted, Function<T, HomeGoal> goal) {
+        return wanted.entrySet().stream()
+                .map(one -> HomeChange.begin(one.getKey(), goal.apply(one.getValue())))
+                .toList();
     }
 
-    /** Returns false if the present home has refused. */
-    private boolean complete(Reservation reservation) {
-        List<Home> homes = new ArrayList<>();
-        complete(List.of(reservation), (customerId, home) -> homes.add(home));
-        return homes.contains(reservation.next());
+    private List<HomeChange> run(List<HomeChange> changes, BiConsumer<String, Home> settled) {
+        return new HomeDriver(effects, changes, settled).run();
     }
 
-    /** Customers with the same two stores share the calls. A pair of stores that fails does not hold up the others. */
-    private void complete(List<Reservation> all, BiConsumer<String, Home> settled) {
-        Map<Reservation, Boolean> isDone = new HashMap<>();
-        List<StoreException> failures = new ArrayList<>();
-        for (List<Reservation> group : groups(all)) {
-            try {
-                Set<String> done = perform(group);
-                group.forEach(one -> isDone.put(one, done.contains(one.customerId())));
-            } catch (StoreException e) {
-                failures.add(e);
-            }
+    private static void requireUncontended(HomeChange change) {
+        if (change.phase() == HomePhase.CONTENDED) {
+            throw new ControlPlaneException(
+                    ControlPlaneException.Code.OVERLOADED,
+                    "the home of customer " + change.customerId() + " was changed by others all the time; try again"
+                            + " (if etcd was restored from a backup, run foreshard map restore)");
         }
-        try {
-            reservations.end(isDone.entrySet().stream()
-                    .map(one -> one.getValue()
-                            ? one.getKey().publish(keys)
-                            : one.getKey().cancel(keys))
-                    .toList());
-        } finally {
-            isDone.forEach((one, done) -> settled.accept(one.customerId(), done ? one.next() : one.present()));
-        }
-        if (!failures.isEmpty()) {
-            throw failures.get(0);
-        }
-    }
-
-    /** A handover is a group of its own, and comes last since it may take long. */
-    private static List<List<Reservation>> groups(List<Reservation> all) {
-        List<List<Reservation>> groups = new ArrayList<>();
-        all.stream()
-                .filter(one -> one.handover().isEmpty())
-                .collect(Collectors.groupingBy(
-                        one -> List.of(one.present().partition(), one.next().partition())))
-                .values()
-                .forEach(same -> groups.addAll(Lists.partition(same, MAX_CUSTOMERS)));
-        all.stream().filter(one -> one.handover().isPresent()).forEach(one -> groups.add(List.of(one)));
-        return groups;
-    }
-
-    /** Returns the customers that the present home has given away. It goes first: from then on no store accepts a first write until the next home does. */
-    private Set<String> perform(List<Reservation> group) {
-        Reservation first = group.get(0);
-        PartitionStore present = store(first.present().partition());
-        PartitionStore next = store(first.next().partition());
-        if (first.handover().isPresent()) {
-            return new Handover(client, first, present, next).perform() ? Set.of(first.customerId()) : Set.of();
-        }
-        Map<String, Home> homes = new HashMap<>();
-        group.forEach(one -> homes.put(one.customerId(), one.next()));
-        Set<String> closed = Set.copyOf(present.assignCustomers(homes));
-        homes.keySet().retainAll(closed);
-        if (!homes.isEmpty()) {
-            homes.keySet().removeAll(next.assignCustomers(homes));
-        }
-        // The next home has refused these. Either its rule is younger than the reservation, which a handover ignores,
-        // or other processes have completed this assignment and a later one, and it refuses again.
-        homes.forEach(next::handOverCustomer);
-        return closed;
-    }
-
-    private PartitionStore store(PartitionId partition) {
-        PartitionStore store = stores.get(partition);
-        if (store == null) {
-            throw new StoreException(
-                    StoreException.Code.BROKEN, "partition " + partition + " is not in the configuration", null);
-        }
-        return store;
-    }
-
-    /** What the stores have and the map has lost. */
-    private void publish(String customerId, long presentRevision, Home known) {
-        String entry = keys.mapCustomer(customerId);
-        client.change(
-                "restore the home of customer " + customerId,
-                List.of(Ops.unchanged(entry, presentRevision), Ops.unchanged(keys.assignment(customerId), 0)),
-                Ops.put(entry, MapCodec.encode(known)));
     }
 }

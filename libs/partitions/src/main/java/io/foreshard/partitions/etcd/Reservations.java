@@ -4,11 +4,16 @@ import com.google.common.collect.Lists;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
+import io.foreshard.core.homes.CustomerView;
+import io.foreshard.core.homes.HomeEffect;
+import io.foreshard.core.homes.HomeSignal;
+import io.foreshard.core.homes.HomeSignal.Answered;
+import io.foreshard.core.homes.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Reads and writes the reservations of many customers, with all transactions of a call in flight together. Thread-safe; calls block. */
+/**
+ * Performs the effects that a change of a customer's home has on etcd. A call for many customers has all its transactions in flight together, and answers in the
+ * order asked. Thread-safe; calls block.
+ */
 record Reservations(EtcdClient client) {
 
     /** By default etcd takes 128 operations in a transaction, those of a nested one included. */
@@ -25,32 +33,11 @@ record Reservations(EtcdClient client) {
     private static final int READS_PER_CUSTOMER = 3;
     private static final int CUSTOMERS_PER_READ = 40;
 
-    /**
-     * What etcd holds of a customer, at one revision.
-     *
-     * @param presentRevision mod-revision of the customer's entry, 0 if there is none
-     * @param hasItems whether an item has an entry of its own; the rows of table groups do not count
-     */
-    record Seen(
-            String customerId,
-            Home present,
-            long presentRevision,
-            boolean hasItems,
-            EpochBase base,
-            Optional<Reservation> reservation) {}
-
-    /** @param handover the name of the move if the customer may have items */
-    record Wanted(Seen seen, PartitionId next, Optional<String> handover) {}
-
-    Seen see(String customerId) {
-        return see(List.of(customerId)).get(0);
+    List<HomeSignal> look(List<HomeEffect.Look> looks) {
+        return inParallel(looks.stream().map(HomeEffect.Look::customerId).toList(), CUSTOMERS_PER_READ, this::read);
     }
 
-    List<Seen> see(List<String> customerIds) {
-        return inParallel(customerIds, CUSTOMERS_PER_READ, this::read);
-    }
-
-    private CompletableFuture<List<Seen>> read(List<String> customerIds) {
+    private CompletableFuture<List<HomeSignal>> read(List<String> customerIds) {
         Keys keys = client.keys();
         List<Op> reads = new ArrayList<>(List.of(Ops.get(keys.rule()), Ops.get(keys.epochFloor())));
         int first = reads.size();
@@ -70,7 +57,7 @@ record Reservations(EtcdClient client) {
         });
     }
 
-    private Seen seen(String customerId, List<GetResponse> reads, DefaultRule rule, EpochBase base) {
+    private HomeSignal seen(String customerId, List<GetResponse> reads, DefaultRule rule, EpochBase base) {
         Optional<MapEntry> own = Ops.first(reads.get(0)).map(MapCodec::entry);
         Home present = own.map(MapEntry::home).orElseGet(() -> rule.homeOf(customerId));
         long revision = own.map(MapEntry::modRevision).orElse(0L);
@@ -79,59 +66,101 @@ record Reservations(EtcdClient client) {
                 .map(stored -> new ItemId(customerId, Keys.text(stored.getKey()).substring(prefix)))
                 .anyMatch(item -> !rule.isOfTables(item));
         Optional<Reservation> reservation =
-                Ops.first(reads.get(2)).map(stored -> Reservation.decode(customerId, present, revision, stored));
-        return new Seen(customerId, present, revision, hasItems, base, reservation);
+                Ops.first(reads.get(2)).map(stored -> ReservationCodec.decode(customerId, present, revision, stored));
+        var offset = new CustomerView.EpochOffset(base.value(), base.modRevision());
+        return new HomeSignal.Seen(new CustomerView(customerId, present, revision, hasItems, offset, reservation));
     }
 
-    /** Returns those that were made; for the others another process was faster. */
-    List<Reservation> reserve(List<Wanted> wanted) {
+    List<HomeSignal> reserve(List<HomeEffect.Reserve> wanted) {
         return inParallel(wanted, CHANGES_PER_TRANSACTION, this::reserveTogether);
     }
 
-    private CompletableFuture<List<Reservation>> reserveTogether(List<Wanted> wanted) {
+    private CompletableFuture<List<HomeSignal>> reserveTogether(List<HomeEffect.Reserve> wanted) {
         List<Op> changes = wanted.stream().map(this::reservation).toList();
         return client.transact("reserve an epoch for customers", List.of(), changes, List.of())
                 .thenApply(answer -> {
                     List<TxnResponse> outcomes = answer.getTxnResponses();
+                    long revision = answer.getHeader().getRevision();
                     return IntStream.range(0, wanted.size())
-                            .filter(i -> outcomes.get(i).isSucceeded())
-                            .mapToObj(
-                                    i -> made(wanted.get(i), answer.getHeader().getRevision()))
+                            .<HomeSignal>mapToObj(i -> outcomes.get(i).isSucceeded()
+                                    ? new HomeSignal.Reserved(wanted.get(i).madeAt(revision))
+                                    : Answered.REFUSED)
                             .toList();
                 });
     }
 
-    private Op reservation(Wanted wanted) {
-        Seen seen = wanted.seen();
-        String key = client.keys().assignment(seen.customerId());
-        ByteSequence value = wanted.handover()
-                .map(name -> Reservation.encodeHandover(seen.present(), wanted.next(), seen.base(), name))
-                .orElseGet(() -> Reservation.encode(wanted.next(), seen.base()));
+    private Op reservation(HomeEffect.Reserve wanted) {
+        Keys keys = client.keys();
+        CustomerView view = wanted.view();
+        String key = keys.assignment(view.customerId());
         return Ops.nested(
                 List.of(
                         Ops.unchanged(key, 0),
-                        Ops.unchanged(client.keys().mapCustomer(seen.customerId()), seen.presentRevision()),
+                        Ops.unchanged(keys.mapCustomer(view.customerId()), view.presentRevision()),
                         // A sidecar may not know yet, and the partition may have been found empty already.
-                        Ops.unchanged(client.keys().evacuate(wanted.next()), 0),
-                        seen.base().unchanged()),
-                List.of(Ops.put(key, value)),
+                        Ops.unchanged(keys.evacuate(wanted.next()), 0),
+                        Ops.unchanged(keys.epochFloor(), view.offset().revision())),
+                List.of(Ops.put(key, ReservationCodec.encode(wanted))),
                 List.of());
     }
 
-    private static Reservation made(Wanted wanted, long revision) {
-        Seen seen = wanted.seen();
-        Home next = new Home(wanted.next(), revision + seen.base().value());
-        return new Reservation(
-                seen.customerId(), seen.present(), seen.presentRevision(), next, revision, wanted.handover());
+    List<HomeSignal> end(List<HomeEffect.End> ends) {
+        return inParallel(ends, CHANGES_PER_TRANSACTION, this::endTogether);
     }
 
-    /** @param ends each made by {@link Reservation#publish} or {@link Reservation#cancel} */
-    void end(List<Op> ends) {
-        var unused = inParallel(
-                ends,
-                CHANGES_PER_TRANSACTION,
-                some -> client.transact("end the assignments of customers", List.of(), some, List.of())
-                        .thenApply(List::of));
+    private CompletableFuture<List<HomeSignal>> endTogether(List<HomeEffect.End> ends) {
+        List<Op> changes = ends.stream()
+                .map(end -> end.publishes() ? publication(end.reservation()) : cancellation(end.reservation()))
+                .toList();
+        return client.transact("end the assignments of customers", List.of(), changes, List.of())
+                .thenApply(answer -> answer.getTxnResponses().stream()
+                        .<HomeSignal>map(outcome -> new Answered(outcome.isSucceeded()))
+                        .toList());
+    }
+
+    private Op publication(Reservation reservation) {
+        String entry = client.keys().mapCustomer(reservation.customerId());
+        MapEntry value = new MapEntry(
+                reservation.next(), Optional.of(reservation.present().partition()), reservation.handover(), 0);
+        return Ops.nested(
+                List.of(unchanged(reservation), Ops.unchanged(entry, reservation.presentRevision())),
+                List.of(Ops.put(entry, MapCodec.encode(value)), Ops.delete(keyOf(reservation))),
+                List.of());
+    }
+
+    private Op cancellation(Reservation reservation) {
+        return Ops.nested(List.of(unchanged(reservation)), List.of(Ops.delete(keyOf(reservation))), List.of());
+    }
+
+    void addEntries(Reservation reservation, List<ItemId> items) {
+        ByteSequence entry = MapCodec.encode(reservation.present());
+        for (List<ItemId> page : Lists.partition(items, CHANGES_PER_TRANSACTION)) {
+            Op[] additions = page.stream()
+                    .map(client.keys()::mapItem)
+                    .map(key -> Ops.nested(List.of(Ops.unchanged(key, 0)), List.of(Ops.put(key, entry)), List.of()))
+                    .toArray(Op[]::new);
+            client.change(
+                    "enter the items of customer " + reservation.customerId(),
+                    List.of(unchanged(reservation)),
+                    additions);
+        }
+    }
+
+    void restore(CustomerView view, Home known) {
+        String entry = client.keys().mapCustomer(view.customerId());
+        String reservation = client.keys().assignment(view.customerId());
+        client.change(
+                "restore the home of customer " + view.customerId(),
+                List.of(Ops.unchanged(entry, view.presentRevision()), Ops.unchanged(reservation, 0)),
+                Ops.put(entry, MapCodec.encode(known)));
+    }
+
+    private Cmp unchanged(Reservation reservation) {
+        return Ops.unchanged(keyOf(reservation), reservation.revision());
+    }
+
+    private String keyOf(Reservation reservation) {
+        return client.keys().assignment(reservation.customerId());
     }
 
     /** Returns the customers that have a reservation. */
