@@ -1,7 +1,9 @@
 package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.homes.HomeGoal;
 import io.foreshard.core.migration.Migration;
+import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,6 +30,18 @@ final class Chaos extends Actor {
         perhapsSoon(faults.outage(), this::outage);
         perhapsSoon(faults.cut(), () -> cut(executor, at));
         perhapsSoon(faults.abort(), () -> abort(executor, at.record().item()));
+        if (world.handsOverDuringFreeze && faults.isTurmoil() && at.phase() == Phase.FREEZING) {
+            handOverDuringFreeze(executor, at);
+        }
+    }
+
+    /** Most freezes are shorter than a handover, so the executor pauses before it can commit. */
+    private void handOverDuringFreeze(ModelExecutor executor, Migration at) {
+        ItemId item = at.record().item();
+        if (!ModelRows.isOf(item) && dice.chance(0.5)) {
+            after(1, () -> pause(executor));
+            new HomeChanger(cluster, node, item, new HomeGoal.Handover(at.target(), "move")).start();
+        }
     }
 
     /** A client uses a sidecar. */

@@ -168,7 +168,7 @@ final class Cluster {
     boolean isQuiet() {
         return records().isEmpty()
                 && parkedRecords().isEmpty()
-                && !Assigner.isUnderWay(etcd)
+                && !ModelHomeEffects.isAnyReserved(etcd)
                 && requests.isWorkedOff()
                 && residency.misplaced().isEmpty()
                 && clients.stream().allMatch(Client::isFinished)

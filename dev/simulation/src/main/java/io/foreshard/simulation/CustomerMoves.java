@@ -2,6 +2,7 @@ package io.foreshard.simulation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.homes.HomeGoal;
 
 /**
  * Changes the home of one customer now and then: as a new policy does for a customer without items, and as a move does for any. It also completes what others
@@ -33,19 +34,17 @@ final class CustomerMoves extends Actor {
         if (!world.profile().isTurmoil()) {
             return;
         }
-        Assigner assigner = new Assigner(cluster, node, item);
         PartitionId wanted = dice.pick(cluster.stores).id();
-        if (dice.chance(0.3)) {
-            assigner.assign(wanted);
-        } else {
-            assigner.handOver(wanted);
-        }
+        HomeGoal goal = dice.chance(0.3)
+                ? new HomeGoal.AllowedHome(cluster.map.homeOfCustomer(item), wanted, wanted::equals)
+                : new HomeGoal.Handover(wanted, "move");
+        new HomeChanger(cluster, node, item, goal).start();
         afterBetween(0, maxGapMicros, this::change);
     }
 
     private void recover() {
-        if (Assigner.isUnderWay(cluster.etcd)) {
-            new Assigner(cluster, node, item).look();
+        if (ModelHomeEffects.isAnyReserved(cluster.etcd)) {
+            new HomeChanger(cluster, node, item, new HomeGoal.Completion()).start();
         }
         after(RECOVERY_MICROS, this::recover);
     }

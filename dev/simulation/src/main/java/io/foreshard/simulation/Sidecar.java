@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Stamp;
+import io.foreshard.core.homes.HomeGoal;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue.StringValue;
 import io.foreshard.core.store.Mutation;
@@ -154,7 +155,8 @@ final class Sidecar extends Actor {
                 migrate.run();
             } else if (!hasTriedAssignment) {
                 hasTriedAssignment = true;
-                new Assigner(cluster, node, write.item()).assign(allowed);
+                HomeGoal goal = new HomeGoal.AllowedHome(home, allowed, store -> !store.equals(home.partition()));
+                new HomeChanger(cluster, node, write.item(), goal).start();
             } else {
                 StoreServer store = cluster.store(home.partition());
                 PartitionStore.Write trace = new PartitionStore.Write(
@@ -188,8 +190,8 @@ final class Sidecar extends Actor {
                 }
             };
             PartitionId near = local.orElseThrow();
-            new Assigner(cluster, node, write.item())
-                    .assignNew(isForbidden(near) ? cluster.residency.otherThan(near) : near, proceed);
+            HomeGoal goal = new HomeGoal.FirstHome(isForbidden(near) ? cluster.residency.otherThan(near) : near);
+            new HomeChanger(cluster, node, write.item(), goal).start(proceed);
             afterBetween(0, PLACING_MICROS, () -> {
                 isLate = !isPlaced;
                 proceed.accept(byRule);

@@ -25,6 +25,12 @@ final class World {
     /** Two of five seeds end with a {@link Rollback}. */
     final boolean endsWithRollback;
 
+    /** In every seventh seed, processes are often late with the steps of a handover that a later handover can overtake. */
+    final boolean hasSlowHandovers;
+
+    /** In another seventh, customers are often handed over while one of their items is frozen. */
+    final boolean handsOverDuringFreeze;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -41,6 +47,8 @@ final class World {
         this.parks = seed % 3 != 1;
         this.hasEarlierRelease = seed % 3 == 2;
         this.endsWithRollback = seed % 5 < 2;
+        this.hasSlowHandovers = seed % 7 == 0;
+        this.handsOverDuringFreeze = seed % 7 == 1;
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);

@@ -8,7 +8,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.simulation.Campaign.Report;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,15 +20,6 @@ class ProtocolSimulationTest {
     private static final long FIXED_SEEDS = 500;
     private static final long FRESH_SEEDS = 2_000;
     private static final long SEEDS_PER_BUG = 10_000;
-
-    /**
-     * The search for a rare bug begins shortly before a seed that is known to show it. The rarest needs two handovers and a process that sleeps through both,
-     * which about one seed in 10,000 has.
-     */
-    private static final Map<Bug, Long> FIRST_SEEDS = Map.of(
-            Bug.LATE_DISOWN_OBEYED, 110_000L,
-            Bug.FROZEN_ITEM_STILL_INHERITS, 1_890L,
-            Bug.OPERATION_IDS_TAKEN_FOR_KNOWN, 750L);
 
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
 
@@ -55,17 +45,10 @@ class ProtocolSimulationTest {
         assertHolds(new Campaign(first, FRESH_SEEDS, Optional.empty(), NOWHERE).run());
     }
 
-    /** An executor of an earlier release moves the item twice while a record is parked, so only the shard map knows whom to ask about the old copy. */
-    @Test
-    void an_old_copy_is_deleted_although_the_item_has_moved_further() {
-        assertHolds(new Campaign(11_227_702_022L, 1, Optional.empty(), NOWHERE).run());
-    }
-
     @ParameterizedTest
     @EnumSource(Bug.class)
     void every_removed_rule_leads_to_a_violation(Bug bug) {
-        long first = FIRST_SEEDS.getOrDefault(bug, 1L);
-        Report report = new Campaign(first, SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
+        Report report = new Campaign(1, SEEDS_PER_BUG, Optional.of(bug), NOWHERE).run();
         assertTrue(report.broken().isPresent(), () -> bug + " was not noticed in " + report.tally().seeds + " seeds");
     }
 
