@@ -33,9 +33,13 @@ import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.KeyRuleRegister;
+import io.foreshard.partitions.etcd.ListeningAddress;
+import io.foreshard.partitions.etcd.PolicyReceipts;
 import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.partitions.etcd.ShardMapReader;
+import io.foreshard.partitions.policies.PolicyFollower;
+import io.foreshard.partitions.policies.PolicyTopic;
 import io.foreshard.partitions.residency.SignUps;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.DaemonThreads;
@@ -49,10 +53,8 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.PartitionStatus;
-import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
@@ -87,6 +89,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,7 +134,11 @@ final class SidecarProcess implements Service {
     private final Supervisor supervisor = new Supervisor(
             resources,
             Ticker.SYSTEM,
-            List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
+            List.of(
+                    ControlPlaneException.class,
+                    StoreException.class,
+                    KafkaException.class,
+                    CompletionException.class));
     private final ScheduledExecutorService timer = DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
     private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
     private final Map<PartitionId, PartitionStore> localStores = new HashMap<>();
@@ -197,8 +204,7 @@ final class SidecarProcess implements Service {
                 new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
         messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written));
         policies.listen(plane::purge);
-        messaging.follow(
-                Topic.PLACEMENT_POLICIES, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING, policies.topic());
+        followPolicies(policies, lease);
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetch(policies, homes, shadows, onRequest);
         publishChanges(map.rule().orElseThrow(), lease);
@@ -368,6 +374,16 @@ final class SidecarProcess implements Service {
                 .mapToInt(PartitionConfiguration::maximumConnections)
                 .min()
                 .orElse(2);
+    }
+
+    private void followPolicies(RegionPolicies policies, SessionLease lease) {
+        var self = new PolicyReceipts.Signer(
+                name(), ListeningAddress.onThisHost(plane.server().address()));
+        var topic = new PolicyTopic(configuration.kafka(), region);
+        resources
+                .add(new PolicyFollower(etcd, lease, topic, self, policies::apply))
+                .tasks()
+                .forEach(supervisor::start);
     }
 
     /** Empty if etcd does not answer. */

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,11 @@ final class ExecutorProcess implements Service {
     private final Supervisor supervisor = new Supervisor(
             resources,
             Ticker.SYSTEM,
-            List.of(ControlPlaneException.class, StoreException.class, CompletionException.class));
+            List.of(
+                    ControlPlaneException.class,
+                    StoreException.class,
+                    KafkaException.class,
+                    CompletionException.class));
 
     /** Closed after the rest, so that the console does not delay handing the migrations over. */
     private final Resources console = new Resources();

@@ -3,7 +3,6 @@ package io.foreshard.executor;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.executor.customers.CustomerMover;
 import io.foreshard.executor.customers.CustomerRequests;
@@ -16,6 +15,7 @@ import io.foreshard.executor.publish.ShardMapPublisher;
 import io.foreshard.executor.publish.StatusPublisher;
 import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
+import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionKeeper;
 import io.foreshard.executor.residency.PolicyEnforcer;
@@ -28,7 +28,9 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.Membership;
-import io.foreshard.partitions.etcd.PolicyRegister;
+import io.foreshard.partitions.etcd.PolicyReceipts;
+import io.foreshard.partitions.policies.PolicyFollower;
+import io.foreshard.partitions.policies.PolicyTopic;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
@@ -36,14 +38,11 @@ import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.TaskState;
-import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
-import io.foreshard.schemas.topics.TopicFollower;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -68,8 +67,7 @@ final class StartUp {
     private final Supervisor supervisor;
     private final Parts parts;
     private final Resources resources;
-    private volatile @Nullable PoliciesInForce policiesOrNull;
-    private volatile Optional<Set<OperatorPolicy>> allPolicies = Optional.empty();
+    private final ExecutorPolicies obeyed = new ExecutorPolicies();
     private volatile Optional<Recovery> recovery = Optional.empty();
     private volatile Set<String> knownMembers = Set.of();
     private volatile @Nullable RunningTask recoveryTask;
@@ -144,8 +142,7 @@ final class StartUp {
     }
 
     boolean knowsPolicies() {
-        PoliciesInForce policies = policiesOrNull;
-        return policies != null && policies.areKnown();
+        return obeyed.inForce().areKnown();
     }
 
     /** Locks are held by name, and two executors of one name would share them: the other one has to be gone. */
@@ -183,20 +180,13 @@ final class StartUp {
         String schemas = parts.configuration.kafka().name(Topic.SCHEMAS);
         while (!parts.outbox.awaitKafka(KAFKA_TIMEOUT)) {}
         SchemaDirectory directory = resources.add(new SchemaDirectory(parts.kafka, schemas, KAFKA_TIMEOUT));
-        Set<String> registered =
-                await("the names of the policies", () -> Optional.of(new PolicyRegister(parts.etcd).names()));
-        PoliciesInForce policies = new PoliciesInForce(registered, now -> allPolicies = Optional.of(Set.copyOf(now)));
-        policiesOrNull = policies;
-        String topic = parts.configuration.kafka().name(Topic.PLACEMENT_POLICIES);
-        var subject = new TopicFollower.Subject<>(
-                parts.kafka, topic, PlacementPolicy.class, TopicFollower.FROM_THE_BEGINNING);
-        var following = new TopicFollower<>(subject, directory, policies, InstantSource.system());
-        Thread follower = resources.thread("policies", following, following::stop);
+        PoliciesInForce policies = obeyed.inForce();
+        var topic = new PolicyTopic(parts.configuration.kafka(), parts.region);
+        var follower = resources.add(new PolicyFollower(
+                parts.etcd, parts.plane.lease(), topic, PolicyReceipts.Signer.executor(parts.id), obeyed));
+        follower.tasks().forEach(supervisor::start);
         DeadLetters deadLetters = new DeadLetters(parts.id, parts.outbox, parts.metrics);
-        BooleanSupplier ready = () -> follower.isAlive()
-                && policies.areKnown()
-                && parts.stores.areProbed()
-                && parts.plane.lease().isHeld();
+        BooleanSupplier ready = () -> follower.hasSigned() && parts.stores.areProbed();
         CustomerRequests customers =
                 resources.add(new CustomerRequests(parts.etcd, parts.reporter, parts.configuration.timeScale()));
         RequestIntake intake = new RequestIntake(
@@ -232,13 +222,15 @@ final class StartUp {
                 .backingOff(Backoff.constant(COMPLY_EVERY))
                 .failureMeans("migrations are not parked or checked against the policies at present"));
         Election enforcing = election(PolicyEnforcer.ELECTION);
-        var sources = new FencePolicies.Sources(() -> allPolicies, () -> parts.rule, enforcing);
+        var sources = new FencePolicies.Sources(obeyed::all, () -> parts.rule, enforcing);
         parts.stores
                 .byPartition()
-                .forEach((id, store) -> store.tables()
-                        .map(tables -> new FencePolicies(id, tables, homes, sources, supervisor.ticker()).task())
-                        .ifPresent(supervisor::start));
-        var inForce = new PolicyEnforcer.Policies(() -> allPolicies, policies::of);
+                .forEach((id, store) -> store.tables().ifPresent(tables -> {
+                    var fences = new FencePolicies(id, tables, homes, sources, supervisor.ticker());
+                    obeyed.watch(fences);
+                    supervisor.start(fences.task());
+                }));
+        var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(parts.configuration, parts.stores, () -> parts.controls, inForce);
         relocate(destinations, enforcing, schemas);
     }
@@ -252,14 +244,8 @@ final class StartUp {
                 () -> parts.limits.migrations() * parts.executors,
                 events,
                 parts.configuration.timeScale());
-        var enforcer = new PolicyEnforcer(
-                destinations,
-                demands,
-                parts.sweeper,
-                new PolicyRegister(parts.etcd),
-                parts.metrics,
-                enforcing,
-                supervisor.ticker());
+        var enforcer =
+                new PolicyEnforcer(destinations, demands, parts.sweeper, parts.metrics, enforcing, supervisor.ticker());
         supervisor.start(enforcer.task());
         var keeper = new PartitionKeeper(
                 destinations, parts.etcd, demands, election(PartitionKeeper.ELECTION), supervisor.ticker());

@@ -8,7 +8,6 @@ import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Ticker;
@@ -55,7 +54,6 @@ class EnforcerElectionIT {
                 new Destinations(configuration, parts.stores, () -> parts.controls, policies),
                 EnforcerElectionIT::noMigrations,
                 parts.sweeper,
-                new PolicyRegister(parts.etcd),
                 parts.metrics,
                 election,
                 Ticker.SYSTEM);

@@ -5,8 +5,6 @@ import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.topics.TopicHandler;
 import io.foreshard.sidecar.items.Key;
 import java.util.Collection;
 import java.util.List;
@@ -26,7 +24,7 @@ public final class RegionPolicies {
 
     private final Region region;
     private final ControlGroup controlGroup;
-    private final PoliciesInForce policies;
+    private final PoliciesInForce policies = new PoliciesInForce();
     private volatile Consumer<List<String>> onChange = globs -> {};
 
     /** The policies are known and forbid nothing here: true for most regions, and saves looking at each key. */
@@ -42,13 +40,7 @@ public final class RegionPolicies {
     public RegionPolicies(Region region, ControlGroup controlGroup, Optional<Set<String>> registered) {
         this.region = region;
         this.controlGroup = controlGroup;
-        this.policies = new PoliciesInForce(registered.orElse(Set.of()), this::changed);
         this.everyHomeIsAllowed = registered.map(Set::isEmpty).orElse(false);
-    }
-
-    /** Gets the records of the topic of policies. */
-    public TopicHandler<PlacementPolicy> topic() {
-        return policies;
     }
 
     /** @param listener gets globs, as Redis has them, that cover the keys that are forbidden now */
@@ -92,7 +84,9 @@ public final class RegionPolicies {
         return policies.areKnown();
     }
 
-    private void changed(Collection<OperatorPolicy> all) {
+    /** Obeys these policies from now on. */
+    public void apply(Collection<OperatorPolicy> all) {
+        policies.replaceAll(all);
         LOG.info("{} placement policies are in force", all.size());
         List<String> forbidden = all.stream()
                 .filter(policy -> policy.allowedRegions()

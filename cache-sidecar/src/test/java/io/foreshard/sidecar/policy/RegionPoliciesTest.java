@@ -3,9 +3,9 @@ package io.foreshard.sidecar.policy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -34,11 +35,7 @@ class RegionPoliciesTest {
 
     private void know(PlacementPolicy... all) {
         policies.listen(purges::add);
-        policies.topic().begin();
-        List.of(all).forEach(policies.topic()::accept);
-        policies.topic().polled();
-        policies.topic().caughtUp();
-        policies.topic().polled();
+        policies.apply(Stream.of(all).map(PoliciesInForce::toPolicy).toList());
     }
 
     private boolean allows(String key) {
@@ -47,8 +44,6 @@ class RegionPoliciesTest {
 
     @Test
     void nothing_may_be_here_before_the_policies_are_known() {
-        policies.topic().begin();
-        policies.topic().polled();
         assertFalse(allows("c:x"));
         assertFalse(policies.allowsPrefetch(new ItemId("c", "x")));
         know();
@@ -71,13 +66,9 @@ class RegionPoliciesTest {
     void whatever_changes_is_told_with_what_to_purge() {
         know(policy("de", "german[1]*", List.of("eu-west")), policy("any", "us*", List.of("us-east", "eu-west")));
         assertEquals(List.of(List.of("german\\[1\\]*:*")), purges);
-        policies.topic().polled();
-        assertEquals(1, purges.size(), "no change, no purge");
-        policies.topic().removed("de".getBytes(UTF_8));
-        policies.topic().polled();
+        know();
         assertTrue(allows("german[1]2:x"));
-        policies.topic().accept(policy("any", "us*", List.of("eu-west")));
-        policies.topic().polled();
+        know(policy("any", "us*", List.of("eu-west")));
         assertEquals(List.of("us*:*"), purges.get(2));
     }
 
@@ -99,42 +90,6 @@ class RegionPoliciesTest {
     }
 
     @Test
-    void a_pattern_that_is_none_is_refused_and_changes_nothing() {
-        know();
-        PlacementPolicy endless = policy("endless", "a".repeat(1025), List.of("eu-west"));
-        assertThrows(IllegalArgumentException.class, () -> policies.topic().accept(endless));
-        policies.topic().polled();
-        assertTrue(allows("c:x"));
-    }
-
-    @Test
-    void without_a_policy_that_operators_have_set_none_counts_as_known() {
-        RegionPolicies started =
-                new RegionPolicies(new Region("us-east"), new ControlGroup("s", 0), Optional.of(Set.of("de")));
-        started.topic().begin();
-        PlacementPolicy broken = policy("de", "a".repeat(1025), List.of("eu-west"));
-        assertThrows(IllegalArgumentException.class, () -> started.topic().accept(broken));
-        started.topic().caughtUp();
-        started.topic().polled();
-        assertFalse(started.areKnown());
-        started.topic().accept(policy("de", "de-*", List.of("eu-west")));
-        started.topic().polled();
-        assertTrue(started.areKnown());
-    }
-
-    @Test
-    void what_was_known_holds_until_all_is_read_again() {
-        know(policy("de", "german*", List.of("eu-west")));
-        policies.topic().begin();
-        policies.topic().polled();
-        assertFalse(allows("german1:x"));
-        assertTrue(allows("c:x"));
-        policies.topic().caughtUp();
-        policies.topic().polled();
-        assertTrue(allows("german1:x"), "it was withdrawn meanwhile");
-    }
-
-    @Test
     void the_excluded_are_cached_but_never_prefetched() {
         PlacementPolicy excluded = PlacementPolicy.newBuilder(policy("ex", "bank*", null))
                 .setExcluded(true)
@@ -142,9 +97,7 @@ class RegionPoliciesTest {
         know(excluded);
         assertTrue(allows("bank1:x"));
         assertFalse(policies.allowsPrefetch(new ItemId("bank1", "x")));
-        policies.topic()
-                .accept(PlacementPolicy.newBuilder(excluded).setDeleted(true).build());
-        policies.topic().polled();
+        know();
         assertTrue(policies.allowsPrefetch(new ItemId("bank1", "x")));
     }
 }

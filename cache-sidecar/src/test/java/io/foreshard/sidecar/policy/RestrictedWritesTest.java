@@ -3,6 +3,7 @@ package io.foreshard.sidecar.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -68,15 +69,11 @@ class RestrictedWritesTest {
     }
 
     private void read(String id, List<String> regions) {
-        var topic = policies.topic();
-        topic.begin();
-        topic.accept(PlacementPolicy.newBuilder()
+        policies.apply(List.of(PoliciesInForce.toPolicy(PlacementPolicy.newBuilder()
                 .setId(id)
                 .setCustomerPattern("de-*")
                 .setAllowedRegions(regions)
-                .build());
-        topic.caughtUp();
-        topic.polled();
+                .build())));
     }
 
     /** The version that each write made, or why it was refused. */
@@ -105,8 +102,6 @@ class RestrictedWritesTest {
     @Test
     void until_the_registered_policies_were_read_nothing_is_created() {
         assertEquals(List.of(new Refusal.NotReady(), 2L), write(append(OTHER), append(OLD)));
-        read("another", List.of("us"));
-        assertEquals(List.of(new Refusal.NotReady()), write(append(OTHER)), "the topic has lost the policy 'german'");
         read("german", List.of("us"));
         assertEquals(List.of(1L, 1L), write(append(OTHER), append(NEW)));
         assertEquals(List.of(), homeless);

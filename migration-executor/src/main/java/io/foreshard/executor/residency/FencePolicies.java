@@ -1,13 +1,13 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.core.DefaultRule;
-import io.foreshard.core.Glob;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.etcd.Election;
+import io.foreshard.partitions.policies.PolicyFence;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -15,11 +15,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Writes the placement policies into the fence of one partition, so that it refuses the first row of a customer who is forbidden there. Every
  * executor writes each change, so that none depends on an election. Only the elected one repeats that now and then, for a fence that was installed
- * anew: an executor that has lost Kafka must not keep writing old policies. For one thread.
+ * anew: an executor that is cut off must not keep writing old policies. One thread runs it, and any may ask what it has written.
  */
 public final class FencePolicies {
 
@@ -32,9 +33,13 @@ public final class FencePolicies {
     private final AllowedHomes homes;
     private final Sources sources;
     private final Ticker ticker;
-    private Set<OperatorPolicy> writtenPolicies = Set.of();
-    private Set<String> writtenGroups = Set.of();
+    private volatile Written written = Written.NOTHING;
     private long repeatAtNanos;
+
+    private record Written(Set<OperatorPolicy> policies, Set<String> groups) {
+
+        static final Written NOTHING = new Written(Set.of(), Set.of());
+    }
 
     /**
      * Supplies what the executor knows.
@@ -75,9 +80,15 @@ public final class FencePolicies {
                 .ifPresent(policies -> write(policies, groups));
     }
 
+    Stream<PolicyFence> fencesWith(Set<OperatorPolicy> policies) {
+        Written last = written;
+        return last.policies().equals(policies)
+                ? last.groups().stream().map(group -> new PolicyFence(partition, group))
+                : Stream.empty();
+    }
+
     private boolean isDue(Set<OperatorPolicy> policies, Set<String> groups) {
-        return !policies.equals(writtenPolicies)
-                || !groups.equals(writtenGroups)
+        return !written.equals(new Written(policies, groups))
                 || (ticker.nanos() - repeatAtNanos >= 0
                         && sources.election().term().isPresent());
     }
@@ -85,17 +96,11 @@ public final class FencePolicies {
     private void write(Set<OperatorPolicy> policies, Set<String> groups) {
         PolicySet ordered = new PolicySet();
         ordered.replaceAll(policies);
-        for (String group : groups) {
-            tables.restrict(
-                    group,
-                    ordered.deciding().stream()
-                            .filter(policy -> new Glob(policy.itemPattern()).matches(group))
-                            .map(policy -> new TableCustomers.Rule(
-                                    new Glob(policy.customerPattern()), !homes.allows(policy, partition)))
-                            .toList());
+        if (!policies.equals(written.policies())) {
+            written = Written.NOTHING; // a write that fails may still have happened
         }
-        writtenPolicies = policies;
-        writtenGroups = groups;
+        groups.forEach(group -> new PolicyFence(partition, group).write(tables, ordered, homes));
+        written = new Written(policies, groups);
         repeatAtNanos = ticker.nanos() + REPEAT_EVERY.toNanos();
     }
 }

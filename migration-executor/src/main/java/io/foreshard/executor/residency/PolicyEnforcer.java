@@ -8,7 +8,6 @@ import io.foreshard.core.placement.Relocation;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.run.OldCopySweeper;
-import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.partitions.residency.Violation;
 import io.foreshard.partitions.residency.ViolationScan;
 import io.foreshard.partitions.residency.ViolationScan.Findings;
@@ -54,7 +53,6 @@ public final class PolicyEnforcer {
     private final Destinations destinations;
     private final Supplier<DemandedMigrations> demands;
     private final OldCopySweeper sweeper;
-    private final PolicyRegister register;
     private final ExecutorMetrics metrics;
     private final Leadership election;
     private final Ticker ticker;
@@ -76,13 +74,11 @@ public final class PolicyEnforcer {
 
     /**
      * @param demands opens the migrations of one look
-     * @param register learns of policies that were published without it
      */
     public PolicyEnforcer(
             Destinations destinations,
             Supplier<DemandedMigrations> demands,
             OldCopySweeper sweeper,
-            PolicyRegister register,
             ExecutorMetrics metrics,
             Leadership election,
             Ticker ticker) {
@@ -91,7 +87,6 @@ public final class PolicyEnforcer {
         this.destinations = destinations;
         this.demands = demands;
         this.sweeper = sweeper;
-        this.register = register;
         this.metrics = metrics;
         this.election = election;
         this.ticker = ticker;
@@ -129,7 +124,6 @@ public final class PolicyEnforcer {
         }
         if (!inForce.equals(enforced)) {
             futileLooks = 0;
-            register.addMissing(inForce.stream().map(OperatorPolicy::id).collect(Collectors.toSet()));
         }
         enforced = inForce;
         report(inForce, found);

@@ -3,7 +3,6 @@ package io.foreshard.stack.residency;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
@@ -221,25 +220,21 @@ class FirstHomesIT {
     }
 
     @Test
-    void a_sidecar_that_cannot_read_the_policies_creates_nothing_and_serves_what_exists() throws Exception {
+    void a_sidecar_that_starts_without_kafka_takes_the_policies_from_etcd() throws Exception {
         try (Jedis client = TwoRegions.connect(first)) {
             write(() -> assertEquals("OK", client.set("fr-1:old", "one")));
         }
         world.kafka.kill();
-        int port;
         try {
-            port = world.startSidecar("sidecar-alone", "us-east");
+            int port = world.startSidecar("sidecar-alone", "us-east");
             try (Jedis client = TwoRegions.connect(port)) {
                 write(() -> assertEquals("OK", client.set("fr-1:old", "two")));
-                JedisDataException refused =
-                        assertThrows(JedisDataException.class, () -> client.set("fr-1:new", "three"));
-                assertTrue(String.valueOf(refused.getMessage()).startsWith("TRYAGAIN"), refused.getMessage());
+                world.await(
+                        "the policies", () -> world.log("sidecar-alone").contains("placement policies are in force"));
+                write(() -> assertEquals("OK", client.set("fr-1:new", "three")));
             }
         } finally {
             world.kafka.restart();
-        }
-        try (Jedis client = TwoRegions.connect(port)) {
-            write(() -> assertEquals("OK", client.set("fr-1:new", "three")));
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
+import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Role;
@@ -124,6 +125,17 @@ final class ShopDeployment implements AutoCloseable {
         RedisServer cache = opened(RedisServer.start(folder.resolve(region + "-cache"), RedisOptions.cache(32L << 20)));
         caches.put(region, region + ": {host: 127.0.0.1, port: " + cache.port() + "}");
         configure();
+    }
+
+    /** Sets an option until the partitions or caches change. */
+    void set(String option, Object value) throws IOException {
+        ConfigurationDocument.read(file).set(option, value).write(file);
+    }
+
+    /** Puts an empty etcd in the place of the present one. */
+    void loseEtcd() {
+        etcd.stop();
+        opened(EtcdServer.start(folder.resolve("empty-etcd"), etcd.port(), Map.of()));
     }
 
     ForeshardConfiguration configuration() {

@@ -91,7 +91,7 @@ class SignUpIT {
     void a_policy_holds_from_the_first_row_whatever_the_application_does() throws Exception {
         deployment.run("policy", "set", "de", "--customers", "de-*", "--regions", "eu");
         deployment.run("policy", "set", "slow", "--customers", "de-2", "--cooldown", "1h");
-        deployment.await("the policy in the fence", () -> isRefusedInAmerica("de-0"));
+        assertTrue(isRefusedInAmerica("de-0"));
         deployment.await("the policy in the sidecar", () -> {
             try (Jedis sidecar = deployment.connect("us")) {
                 Object home = sidecar.sendCommand(() -> "FORESHARD.HOME".getBytes(StandardCharsets.UTF_8), "de-0:shop");

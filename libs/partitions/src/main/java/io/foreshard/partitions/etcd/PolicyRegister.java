@@ -56,12 +56,6 @@ public final class PolicyRegister {
         client.change("register policy " + name, List.of(), putName(name));
     }
 
-    /** For policies that were published by other means than the command. */
-    public void addMissing(Set<String> inForce) {
-        Set<String> known = inForce.isEmpty() ? Set.of() : names();
-        inForce.stream().filter(name -> !known.contains(name)).forEach(this::add);
-    }
-
     /** Returns the revision of {@link Stored}, with one small read. */
     public long revision() {
         return client.find(keys.policyRevision()).map(KeyValue::getModRevision).orElse(0L);

@@ -1,0 +1,46 @@
+package io.foreshard.executor.residency;
+
+import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.partitions.policies.PolicyFence;
+import io.foreshard.partitions.policies.PolicyFollower;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+
+/** Holds the policies that this executor obeys, and knows which fences have them. Thread-safe. */
+public final class ExecutorPolicies implements PolicyFollower.Listener {
+
+    private final PoliciesInForce inForce = new PoliciesInForce();
+    private final List<FencePolicies> fences = new CopyOnWriteArrayList<>();
+    private volatile Optional<Set<OperatorPolicy>> all = Optional.empty();
+
+    public PoliciesInForce inForce() {
+        return inForce;
+    }
+
+    /** Returns empty until they are known. */
+    public Optional<Set<OperatorPolicy>> all() {
+        return all;
+    }
+
+    public void watch(FencePolicies ofPartition) {
+        fences.add(ofPartition);
+    }
+
+    @Override
+    public void apply(Set<OperatorPolicy> policies) {
+        inForce.replaceAll(policies);
+        all = Optional.of(policies);
+    }
+
+    @Override
+    public Set<String> fencesWith(Set<OperatorPolicy> policies) {
+        return fences.stream()
+                .flatMap(ofPartition -> ofPartition.fencesWith(policies))
+                .map(PolicyFence::name)
+                .collect(Collectors.toSet());
+    }
+}
