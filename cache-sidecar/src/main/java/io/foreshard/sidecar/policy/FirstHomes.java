@@ -14,7 +14,6 @@ import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.partitions.etcd.AbandonedAssignments;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.runtime.DaemonThreads;
@@ -31,7 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -60,8 +58,6 @@ public final class FirstHomes implements AutoCloseable {
     private final MigrationRequests requests;
     private final Predicate<PartitionId> isDrained;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
-    private final LimitedLog recovery = LimitedLog.oncePerOutage(LOG);
-    private final AtomicBoolean recovering = new AtomicBoolean();
     private final ConcurrentMap<String, Map<ItemId, Homeless>> waiting = new ConcurrentHashMap<>();
     private final Cache<ItemId, Boolean> requested = Caffeine.newBuilder()
             .maximumSize(MAX_QUEUED)
@@ -116,24 +112,6 @@ public final class FirstHomes implements AutoCloseable {
         });
         if (isFirst[0] && !start(() -> find(customerId, homeless))) {
             waiting.remove(customerId);
-        }
-    }
-
-    /** Completes assignments that another process has left behind: until then the customers have no home for new items. */
-    public void recover(AbandonedAssignments abandoned) {
-        if (recovering.compareAndSet(false, true) && !start(() -> complete(abandoned))) {
-            recovering.set(false);
-        }
-    }
-
-    private void complete(AbandonedAssignments abandoned) {
-        try {
-            abandoned.complete();
-            boolean unused = recovery.recovered();
-        } catch (StoreException | ControlPlaneException e) {
-            recovery.warn("first homes that others have begun to assign cannot be completed: {}", e.getMessage());
-        } finally {
-            recovering.set(false);
         }
     }
 

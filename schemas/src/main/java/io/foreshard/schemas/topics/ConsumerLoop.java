@@ -1,5 +1,6 @@
 package io.foreshard.schemas.topics;
 
+import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
 import java.time.Duration;
@@ -26,6 +27,8 @@ public final class ConsumerLoop implements Runnable {
     private static final Duration PAUSE = Duration.ofMillis(500);
     /** After a fault of ours, which another consumer will hardly mend. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+
+    private static final Backoff AFTER_FAULTS = Backoff.doubling(Duration.ofSeconds(1), MAX_PAUSE);
 
     private final Settings settings;
     private final Work work;
@@ -129,8 +132,7 @@ public final class ConsumerLoop implements Runnable {
         boolean inARow = faults > 0 && now - lastFaultNanos < 2 * MAX_PAUSE.toNanos();
         faults = inARow ? faults + 1 : 1;
         lastFaultNanos = now;
-        Duration doubled = PAUSE.multipliedBy(1L << Math.min(16, faults));
-        return doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+        return AFTER_FAULTS.after(faults);
     }
 
     private void rest(Duration pause) {
