@@ -1,5 +1,6 @@
 package io.foreshard.executor;
 
+import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
@@ -213,7 +214,7 @@ final class StartUp {
         AllowedHomes homes = new AllowedHomes(parts.configuration.toTopology());
         var compliance = new PolicyCompliance(
                 homes, policies::of, partition -> parts.controls.evacuating().contains(partition));
-        var parking = new Parking(parts.plane, parts.runner, new CustomerMoveRecords(parts.etcd)::areSupported);
+        var parking = new Parking(parts.plane, parts.runner, () -> Membership.allSupport(parts.etcd, ProtocolLevel.CUSTOMER_MOVES));
         Task.Round comply = () -> {
             parts.runner.comply(compliance);
             parking.run();

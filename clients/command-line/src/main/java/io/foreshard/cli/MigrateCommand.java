@@ -1,5 +1,7 @@
 package io.foreshard.cli;
 
+import io.foreshard.partitions.etcd.ProtocolLevel;
+import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
@@ -97,7 +99,7 @@ final class MigrateCommand extends RequestCommand {
         }
         homes.values().removeIf(home -> home.partition().equals(target));
         Home home = map.homeOfCustomer(customer);
-        boolean asWhole = new CustomerMoveRecords(client).areSupported();
+        boolean asWhole = Membership.allSupport(client, ProtocolLevel.CUSTOMER_MOVES);
         if (homes.isEmpty() && (!asWhole || home.partition().equals(target))) {
             throw new CommandFailure("all items of " + customer + " are already at " + target);
         }

@@ -1,5 +1,7 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.partitions.etcd.ProtocolLevel;
+import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -89,7 +91,7 @@ final class Balancing {
         // The old copies of the last round count in the size until they are deleted, and for a moment longer.
         boolean awaited = awaitsOldCopies;
         awaitsOldCopies = hasOldCopies();
-        if (awaited || awaitsOldCopies || !new CustomerMoveRecords(etcd).areSupported()) {
+        if (awaited || awaitsOldCopies || !Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
             return;
         }
         long excess = status.bytes() - usable(partition);

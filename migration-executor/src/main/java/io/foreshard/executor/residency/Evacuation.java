@@ -1,5 +1,7 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.partitions.etcd.ProtocolLevel;
+import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -85,7 +87,7 @@ final class Evacuation {
         boolean wasEmpty = isEmpty;
         isEmpty = false;
         try {
-            if (new CustomerMoveRecords(etcd).areSupported()) {
+            if (Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
                 new RuleHandover(etcd, destinations.stores().byPartition(), partition, elected)
                         .perform(this::ruleWithout);
                 moved = isWanted() && moveResidents();

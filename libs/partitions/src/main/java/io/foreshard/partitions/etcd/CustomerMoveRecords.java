@@ -77,11 +77,6 @@ public final class CustomerMoveRecords {
                         Ops.delete(key)));
     }
 
-    /** Whether all running executors move whole customers. One of an earlier release takes such a request for that of an item named {@code *}. */
-    public boolean areSupported() {
-        return Membership.allSupport(client, ProtocolLevel.CUSTOMER_MOVES);
-    }
-
     private static ByteSequence encode(Move move) {
         return Json.bytes(Json.object()
                 .put("id", move.id())
