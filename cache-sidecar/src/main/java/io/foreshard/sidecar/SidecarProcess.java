@@ -16,8 +16,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.FirstHomeChooser;
-import io.foreshard.core.placement.PartitionState;
+import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.PartitionStore;
@@ -343,13 +342,7 @@ final class SidecarProcess implements Service {
         CustomerAssignments assignments = new CustomerAssignments(etcd, stores);
         AbandonedAssignments abandoned = resources.add(new AbandonedAssignments(etcd, assignments));
         FirstHomes firstHomes = resources.add(new FirstHomes(
-                region,
-                new AllowedHomes(topology),
-                assignments,
-                stores,
-                messaging::requestMigration,
-                partition ->
-                        states.of(partition).filter(PartitionState::draining).isPresent()));
+                region, new AllowedHomes(topology), assignments, stores, messaging::requestMigration, chooser()));
         supervisor.start(Task.every("abandoned-assignments", RECOVER_EVERY, abandoned::complete)
                 .failureMeans("first homes that others have begun to assign cannot be completed"));
         return firstHomes;
@@ -362,11 +355,15 @@ final class SidecarProcess implements Service {
         var sources = new LocalCustomers.Sources(
                 map,
                 new CustomerAssignments(etcd, stores),
-                new FirstHomeChooser(topology, configuration.planner().capacityHeadroom(), states::of),
+                chooser(),
                 policies,
                 partition -> ready && plane().homes().isDown(partition));
         return resources.add(
                 new LocalCustomers(region, configuration.sidecar().requestTimeout(), sources, metrics.registry()));
+    }
+
+    private PartitionChooser chooser() {
+        return new PartitionChooser(topology, configuration.planner().capacityHeadroom(), states::of);
     }
 
     private int connectionsPerHome() {

@@ -1,6 +1,5 @@
 package io.foreshard.executor;
 
-import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
@@ -26,10 +25,10 @@ import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Election;
 import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.partitions.etcd.PolicyReceipts;
+import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.partitions.policies.PolicyFollower;
 import io.foreshard.partitions.policies.PolicyTopic;
 import io.foreshard.runtime.Backoff;
@@ -214,7 +213,8 @@ final class StartUp {
         AllowedHomes homes = new AllowedHomes(parts.configuration.toTopology());
         var compliance = new PolicyCompliance(
                 homes, policies::of, partition -> parts.controls.evacuating().contains(partition));
-        var parking = new Parking(parts.plane, parts.runner, () -> Membership.allSupport(parts.etcd, ProtocolLevel.CUSTOMER_MOVES));
+        var parking = new Parking(
+                parts.plane, parts.runner, () -> Membership.allSupport(parts.etcd, ProtocolLevel.CUSTOMER_MOVES));
         Task.Round comply = () -> {
             parts.runner.comply(compliance);
             parking.run();
@@ -245,8 +245,8 @@ final class StartUp {
                 () -> parts.limits.migrations() * parts.executors,
                 events,
                 parts.configuration.timeScale());
-        var enforcer =
-                new PolicyEnforcer(destinations, demands, parts.sweeper, parts.metrics, enforcing, supervisor.ticker());
+        var enforcer = new PolicyEnforcer(
+                destinations, parts.etcd, demands, parts.sweeper, parts.metrics, enforcing, supervisor.ticker());
         supervisor.start(enforcer.task());
         var keeper = new PartitionKeeper(
                 destinations, parts.etcd, demands, election(PartitionKeeper.ELECTION), supervisor.ticker());

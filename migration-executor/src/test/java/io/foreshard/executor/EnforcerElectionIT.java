@@ -52,6 +52,7 @@ class EnforcerElectionIT {
         var policies = new PolicyEnforcer.Policies(this::policies, item -> Optional.empty());
         var enforcer = new PolicyEnforcer(
                 new Destinations(configuration, parts.stores, () -> parts.controls, policies),
+                parts.etcd,
                 EnforcerElectionIT::noMigrations,
                 parts.sweeper,
                 parts.metrics,

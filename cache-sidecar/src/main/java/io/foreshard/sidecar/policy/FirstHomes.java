@@ -8,6 +8,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
@@ -32,7 +33,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ public final class FirstHomes implements AutoCloseable {
     private final CustomerAssignments assignments;
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final MigrationRequests requests;
-    private final Predicate<PartitionId> isDrained;
+    private final PartitionChooser chooser;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
     private final ConcurrentMap<String, Map<ItemId, Homeless>> waiting = new ConcurrentHashMap<>();
     private final Cache<ItemId, Boolean> requested = Caffeine.newBuilder()
@@ -86,13 +86,13 @@ public final class FirstHomes implements AutoCloseable {
             CustomerAssignments assignments,
             Map<PartitionId, ? extends PartitionStore> stores,
             MigrationRequests requests,
-            Predicate<PartitionId> isDrained) {
+            PartitionChooser chooser) {
         this.here = here;
         this.allowed = allowed;
         this.assignments = assignments;
         this.stores = stores;
         this.requests = requests;
-        this.isDrained = isDrained;
+        this.chooser = chooser;
     }
 
     /** Writes that create nothing where the policies forbid it. */
@@ -138,7 +138,7 @@ public final class FirstHomes implements AutoCloseable {
     private boolean assign(Homeless first) {
         OperatorPolicy policy = first.policy();
         String customerId = first.item().customerId();
-        Optional<PartitionId> wanted = allowed.first(policy, customerId, here, isDrained);
+        Optional<PartitionId> wanted = allowed.first(policy, customerId, here, chooser);
         if (wanted.isEmpty()) {
             failures.warn("policy '{}' allows no partition: its items cannot be created", policy.id());
             return true;
@@ -151,7 +151,7 @@ public final class FirstHomes implements AutoCloseable {
     /** Whether the executors were asked to. */
     private boolean migrate(Homeless homeless) {
         ItemId item = homeless.item();
-        Optional<PartitionId> target = allowed.first(homeless.policy(), item.customerId(), here, isDrained);
+        Optional<PartitionId> target = allowed.first(homeless.policy(), item.customerId(), here, chooser);
         if (target.isEmpty() || requested.asMap().putIfAbsent(item, true) != null) {
             return false;
         }

@@ -5,8 +5,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.FirstHomeChooser;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
@@ -65,7 +65,7 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
     public record Sources(
             ShardMapReader map,
             CustomerAssignments assignments,
-            FirstHomeChooser chooser,
+            PartitionChooser chooser,
             RegionPolicies policies,
             Predicate<PartitionId> isDown) {}
 
@@ -138,12 +138,11 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
 
     /** The home serves the first item and all later ones. If their policies contradict each other, the first item moves on by itself. */
     private Optional<PartitionId> choose(ItemId first) {
-        String customerId = first.customerId();
-        Predicate<PartitionId> forAll = allowedFor(new ItemId(customerId, ItemId.WHOLE_CUSTOMER))
-                .and(sources.isDown().negate());
+        ItemId all = new ItemId(first.customerId(), ItemId.WHOLE_CUSTOMER);
+        Predicate<PartitionId> forAll = allowedFor(all).and(sources.isDown().negate());
         return sources.chooser()
-                .choose(customerId, here, forAll.and(allowedFor(first)))
-                .or(() -> sources.chooser().choose(customerId, here, forAll));
+                .nearest(all, here, forAll.and(allowedFor(first)))
+                .or(() -> sources.chooser().nearest(all, here, forAll));
     }
 
     private Predicate<PartitionId> allowedFor(ItemId item) {

@@ -9,6 +9,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.partitions.etcd.CustomerAssignments;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.EtcdOptions;
@@ -55,7 +56,7 @@ class FirstHomesTest {
                             sent.add(to);
                             ifFailed.accept(new IllegalStateException("not authorized"));
                         },
-                        partition -> false)) {
+                        PartitionChooser.ignoringStates(topology))) {
             homes.find(DELETED);
             assertEquals(ALLOWED, sent.poll(10, TimeUnit.SECONDS));
             TimeUnit.MILLISECONDS.sleep(100); // the failure is taken in behind the call

@@ -1,7 +1,5 @@
 package io.foreshard.cli;
 
-import io.foreshard.partitions.etcd.ProtocolLevel;
-import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.cli.policy.PolicyRecords;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.Home;
@@ -11,9 +9,10 @@ import io.foreshard.core.placement.PolicySet;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.OperatorRequests;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
@@ -41,7 +40,7 @@ final class MigrateCommand extends RequestCommand {
             names = "--to",
             required = true,
             paramLabel = "PARTITION|REGION",
-            description = "The target partition, or a region, in which the emptiest partition is chosen")
+            description = "The target partition, or a region, in which a partition is drawn by free capacity")
     private String to = "";
 
     @Option(names = "--dry-run", description = "Changes nothing: prints the steps, and what is known to block them")

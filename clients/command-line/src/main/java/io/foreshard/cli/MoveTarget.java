@@ -7,7 +7,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PartitionBoard;
-import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.placement.PartitionState;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
@@ -56,8 +55,8 @@ record MoveTarget(Deployment deployment, List<PartitionId> partitions) {
         partitions.forEach(id -> board.put(stateOf(configuration.partition(id).orElseThrow(), controls)));
         Topology topology = configuration.toTopology();
         Region region = topology.regionOf(partitions.get(0)).orElseThrow();
-        return new PartitionChooser(topology, board)
-                .choose(item, region)
+        return board.chooser(topology)
+                .within(item, region, partition -> true)
                 .orElseThrow(() -> new CommandFailure("no partition of " + region + " can take " + item + ": each of "
                         + partitions + " is full, drained or unreachable, or cannot hold it"));
     }

@@ -9,6 +9,7 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
@@ -194,13 +195,16 @@ final class CustomerMove {
                 && homes.policies().apply(item).map(OperatorPolicy::excluded).orElse(false);
     }
 
+    /** Rows that the target cannot hold go to another partition of its region, which has to be the same one at each look. */
     private Optional<PartitionId> targetOf(ItemId item) {
         List<PartitionId> able = topology.regionOf(move.target())
                 .map(region -> topology.partitionsFor(item, region))
                 .orElse(List.of());
         return able.contains(move.target())
                 ? Optional.of(move.target())
-                : able.stream().findFirst();
+                : topology.regionOf(move.target())
+                        .flatMap(region ->
+                                PartitionChooser.ignoringStates(topology).within(item, region, partition -> true));
     }
 
     /** An item that has another migration is waited for, without requests that would only be refused. */

@@ -1,12 +1,10 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.partitions.etcd.ProtocolLevel;
-import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.relocation.CapacityMoves;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
@@ -14,19 +12,17 @@ import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.partitions.etcd.ParkedRecords;
+import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,15 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a partition that is over its capacity hand customers to others of its region, until it is below the share at which it accepts items again. A
- * customer goes only where it fits. Excluded items and the control group stay. For one thread; blocks.
+ * Watches the size of one partition, and has the customers moved that {@link CapacityMoves} selects when it is over its capacity. For one thread; blocks.
  */
 final class Balancing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancing.class);
-    private static final String ID_PREFIX = "balance-";
+    private static final String ID_PREFIX = DemandedMigrations.idPrefixOf(Relocation.Cause.CAPACITY);
     private static final int PAGE = 1_000;
-    private static final int MAX_CUSTOMERS_PER_ROUND = 5_000;
 
     /** Longer than the sizes of the stores lag behind. */
     private static final Duration PAUSE = Duration.ofSeconds(20);
@@ -94,9 +88,8 @@ final class Balancing {
         if (awaited || awaitsOldCopies || !Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
             return;
         }
-        long excess = status.bytes() - usable(partition);
-        Map<ItemId, PartitionId> plan = plan(excess);
-        if (plan.isEmpty()) {
+        CapacityMoves plan = plan();
+        if (plan.customers().isEmpty()) {
             stuck.warn(
                     "{} is over its capacity, and no other partition of {} can take one of its customers",
                     partition.id(),
@@ -107,11 +100,6 @@ final class Balancing {
         stuck.recovered();
         move(plan);
         awaitsOldCopies = true;
-    }
-
-    private long usable(PartitionConfiguration one) {
-        return (long)
-                (one.capacityBytes() * destinations.configuration().planner().capacityHeadroom());
     }
 
     private boolean hasOldCopies() {
@@ -129,12 +117,11 @@ final class Balancing {
                                 && record.sourceHome().partition().equals(partition.id()));
     }
 
-    /** The target of each item that is to leave, and of the future items of its customer. */
-    private Map<ItemId, PartitionId> plan(long excess) {
-        Map<ItemId, PartitionId> plan = new HashMap<>();
-        Map<PartitionId, Long> arriving = new HashMap<>();
-        Set<String> chosen = new HashSet<>();
-        long left = excess;
+    private CapacityMoves plan() {
+        CapacityMoves plan = new CapacityMoves(
+                destinations.relocations().stateOf(partition),
+                destinations.targets(),
+                destinations.configuration().controlGroup());
         String cursor = ItemPage.START;
         do {
             ItemPage page = store.listAll(cursor, PAGE);
@@ -143,22 +130,10 @@ final class Balancing {
                     .map(listed -> listed.item().customerId())
                     .distinct()
                     .toList()) {
-                if (left <= 0
-                        || chosen.size() == MAX_CUSTOMERS_PER_ROUND
-                        || !elected.getAsBoolean()
-                        || !hasRoom(arriving)) {
+                if (plan.isComplete() || !elected.getAsBoolean()) {
                     return plan;
                 }
-                Map<ItemId, Long> sizes = chosen.contains(customer) ? Map.of() : movable(customer);
-                long bytes = sizes.values().stream().mapToLong(Long::longValue).sum();
-                Optional<PartitionId> target =
-                        sizes.isEmpty() ? Optional.empty() : target(sizes.keySet(), bytes, arriving);
-                if (target.isPresent()) {
-                    sizes.keySet().forEach(item -> plan.put(item, target.get()));
-                    arriving.merge(target.get(), bytes, Long::sum);
-                    chosen.add(customer);
-                    left -= bytes;
-                }
+                plan.offer(customer, sizesOf(customer));
             }
             cursor = page.next();
         } while (!cursor.equals(ItemPage.END));
@@ -169,8 +144,8 @@ final class Balancing {
         return listed.role() == Role.INHERIT || listed.role() == Role.OWNER;
     }
 
-    /** The bytes of each item that the customer has here; empty if the customer has to stay. */
-    private Map<ItemId, Long> movable(String customer) {
+    /** Returns the bytes of each item that the customer has here, or nothing if they are too many to be listed. */
+    private Map<ItemId, Long> sizesOf(String customer) {
         Map<ItemId, Long> sizes = new HashMap<>();
         for (Listed listed : store.list(customer, Optional.empty(), PartitionStore.MAX_PAGE)) {
             if (isOwned(listed)) {
@@ -195,48 +170,19 @@ final class Balancing {
                                 rows, copy.value().map(ItemValue::size).orElse(0L)));
             }
         }
-        boolean stays = destinations.configuration().controlGroup().contains(customer)
-                || sizes.keySet().stream()
-                        .anyMatch(item -> destinations
-                                .policyOf(item)
-                                .filter(OperatorPolicy::excluded)
-                                .isPresent());
-        return stays ? Map.of() : sizes;
+        return sizes;
     }
 
-    private boolean hasRoom(Map<PartitionId, Long> arriving) {
-        return target(Set.of(), 0, arriving).isPresent();
-    }
-
-    /** The emptiest partition of the region that accepts all of these items, and would still accept others once they have arrived. */
-    private Optional<PartitionId> target(Set<ItemId> items, long bytes, Map<PartitionId, Long> arriving) {
-        Relocations now = destinations.relocations();
-        Relocations afterwards = new Relocations(now.configuration(), now.controls(), id -> {
-            Relocations.Space space = now.spaceIn().apply(id);
-            return new Relocations.Space(space.reachable(), space.bytes() + arriving.getOrDefault(id, 0L) + bytes);
-        });
-        List<PartitionId> able = destinations.configuration().toTopology().partitionsIn(partition.region()).stream()
-                .filter(other -> !other.equals(partition.id()))
-                .filter(other ->
-                        items.stream().allMatch(item -> afterwards.accepts(other, item, destinations.policyOf(item))))
-                .toList();
-        return afterwards.emptiest(able, new ItemId("any", ItemId.WHOLE_CUSTOMER), Optional.empty());
-    }
-
-    private void move(Map<ItemId, PartitionId> plan) throws InterruptedException {
-        List<String> customers =
-                plan.keySet().stream().map(ItemId::customerId).distinct().toList();
+    private void move(CapacityMoves plan) throws InterruptedException {
+        List<String> customers = plan.customers();
         LOG.info(
                 "{} is over its capacity and hands {} customers to other partitions of {}",
                 partition.id(),
                 customers.size(),
                 partition.region());
-        var demand = new DemandedMigrations.Demand(
-                ID_PREFIX, RequestTrigger.OPERATOR, partition.id() + " is over its capacity");
-        try (Departures departures =
-                new Departures(destinations, etcd, migrations.get(), partition.id(), demand, elected)) {
-            departures.move(customers, item -> Optional.ofNullable(plan.get(item)), () -> {});
-            List<String> obstacles = departures.obstacles(1);
+        try (Reconciler reconciler = new Reconciler(destinations, etcd, migrations.get(), elected)) {
+            reconciler.moveCustomers(partition.id(), customers, plan::of, () -> {});
+            List<String> obstacles = reconciler.obstacles(1);
             if (!obstacles.isEmpty()) {
                 LOG.warn("some customers stay in {}: {}", partition.id(), VisibleText.of(obstacles.get(0)));
             }

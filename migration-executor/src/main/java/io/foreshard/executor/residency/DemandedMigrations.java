@@ -1,11 +1,10 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.core.Home;
-import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.MigrationProtocol;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.partitions.etcd.ControlPlaneException;
@@ -70,13 +69,6 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
     private final CountDownLatch following = new CountDownLatch(1);
 
     /**
-     * Why an item has to move.
-     *
-     * @param idPrefix of the migration
-     */
-    record Demand(String idPrefix, RequestTrigger trigger, String reason) {}
-
-    /**
      * Begins to follow the events.
      *
      * @param capacity how many migrations all executors together work on at a time
@@ -137,20 +129,37 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
     }
 
     /** Has no effect if the map names another home than the source. */
-    void request(ItemId item, PartitionId source, PartitionId target, Demand demand) {
-        String id = demand.idPrefix() + UUID.randomUUID();
+    void request(Relocation.Wanted move) {
+        String id = idPrefixOf(move.cause()) + UUID.randomUUID();
         underWay.put(id, clock.instant());
-        lookUps.execute(() -> send(id, item, source, target, demand));
+        lookUps.execute(() -> send(id, move));
     }
 
-    private void send(String id, ItemId item, PartitionId source, PartitionId target, Demand demand) {
+    /** Returns how the ids of the migrations with this cause begin. */
+    static String idPrefixOf(Relocation.Cause cause) {
+        return switch (cause) {
+            case POLICY -> "policy-";
+            case EVACUATION -> "evacuation-";
+            case CAPACITY -> "balance-";
+        };
+    }
+
+    /** The trigger is also a permission. That of policies moves the control group and excluded items too, which cannot stay in an evacuated partition. */
+    private static RequestTrigger triggerOf(Relocation.Cause cause) {
+        return switch (cause) {
+            case POLICY, EVACUATION -> RequestTrigger.POLICY;
+            case CAPACITY -> RequestTrigger.OPERATOR;
+        };
+    }
+
+    private void send(String id, Relocation.Wanted move) {
         try {
-            Home home = map.locate(item).home();
-            if (!home.partition().equals(source)) {
+            Home home = map.locate(move.item()).home();
+            if (!home.partition().equals(move.source())) {
                 underWay.remove(id);
                 return;
             }
-            MigrationRequest request = request(id, item, home, target, demand);
+            MigrationRequest request = request(id, move, home);
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
             var unused = outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
                     .whenComplete((sent, failure) -> {
@@ -163,20 +172,20 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
         }
     }
 
-    private MigrationRequest request(String id, ItemId item, Home home, PartitionId target, Demand demand) {
+    private MigrationRequest request(String id, Relocation.Wanted move, Home home) {
         Instant now = clock.instant();
         return MigrationRequest.newBuilder()
                 .setId(id)
-                .setCustomerId(item.customerId())
-                .setItemId(item.itemId())
+                .setCustomerId(move.item().customerId())
+                .setItemId(move.item().itemId())
                 .setSourcePartition(home.partition().name())
-                .setTargetPartition(target.name())
+                .setTargetPartition(move.target().name())
                 .setExpectedEpoch(home.epoch())
                 .setVerdict(Verdict.CONFIDENT)
-                .setTrigger(demand.trigger())
+                .setTrigger(triggerOf(move.cause()))
                 .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
                 .setDeadline(timeScale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
-                .setReason(demand.reason())
+                .setReason(move.reason())
                 .build();
     }
 

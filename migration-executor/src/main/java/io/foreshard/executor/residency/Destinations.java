@@ -1,15 +1,12 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Region;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.relocation.Targets;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.partitions.residency.Relocations;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -32,21 +29,11 @@ public record Destinations(
         });
     }
 
-    Optional<OperatorPolicy> policyOf(ItemId item) {
-        return policies.of().apply(item);
-    }
-
-    Region regionOf(PartitionId partition) {
-        return configuration.partition(partition).orElseThrow().region();
+    Targets targets() {
+        return new Targets(relocations().chooser(), policies.of());
     }
 
     Set<PartitionId> evacuating() {
         return controls.get().evacuating();
-    }
-
-    /** Returns whether an operator has held the item, or has paused such a move. */
-    boolean isBlocked(ItemId item, PartitionId source, PartitionId target) {
-        OperatorControls now = controls.get();
-        return now.isHeld(item) || now.isPaused(item, regionOf(source), regionOf(target));
     }
 }

@@ -1,29 +1,25 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.partitions.etcd.ProtocolLevel;
-import io.foreshard.partitions.etcd.Membership;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.relocation.EvacuationMoves;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.partitions.etcd.Evacuations.Progress;
 import io.foreshard.partitions.etcd.Evacuations.Residents;
+import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.Relocations;
 import io.foreshard.partitions.residency.RuleHandover;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -107,27 +103,12 @@ final class Evacuation {
         return elected.getAsBoolean() && destinations.evacuating().contains(partition);
     }
 
-    /** Rendezvous hashing over fewer partitions changes the home of no customer but those of the partition that is left out. */
-    private DefaultRule ruleWithout(DefaultRule rule) {
-        List<PartitionId> others = rule.partitions().stream()
-                .filter(other -> !other.equals(partition))
-                .toList();
-        Map<String, PartitionId> groups = new TreeMap<>(rule.tableGroups());
-        groups.replaceAll((group, home) -> home.equals(partition) ? heir(group) : home);
-        return new DefaultRule(others.isEmpty() ? List.of(heir(ItemId.WHOLE_CUSTOMER)) : others, rule.epoch())
-                .withTableGroups(groups);
+    private EvacuationMoves moves() {
+        return new EvacuationMoves(partition, destinations.targets());
     }
 
-    private PartitionId heir(String itemId) {
-        Relocations all = destinations.relocations();
-        // An operator may have ended the drain while the handover was under way.
-        Relocations others = new Relocations(
-                all.configuration(),
-                all.controls(),
-                id -> id.equals(partition)
-                        ? new Relocations.Space(false, 0)
-                        : all.spaceIn().apply(id));
-        return others.nearest(new ItemId("any", itemId), Optional.empty(), destinations.regionOf(partition))
+    private DefaultRule ruleWithout(DefaultRule rule) {
+        return moves().ruleWithout(rule)
                 .orElseThrow(() -> new StoreException(
                         StoreException.Code.OVERLOADED,
                         "no other partition can take the new customers of " + partition,
@@ -142,40 +123,23 @@ final class Evacuation {
         if (isEmpty) {
             return false;
         }
-        // The trigger of policies also moves the control group and excluded items, which cannot stay either.
-        var demand =
-                new DemandedMigrations.Demand("evacuation-", RequestTrigger.POLICY, partition + " is being evacuated");
-        try (Departures departures =
-                new Departures(destinations, etcd, migrations.get(), partition, demand, this::isWanted)) {
-            departures.move(
+        try (Reconciler reconciler = new Reconciler(destinations, etcd, migrations.get(), this::isWanted)) {
+            reconciler.moveCustomers(
+                    partition,
                     residents.first(),
-                    item -> targetOf(item, departures),
+                    this::relocationOf,
                     () -> publish(
-                            Math.max(1, residents.count() - departures.departed()),
-                            departures.obstacles(MAX_OBSTACLES)));
-            publish(Math.max(1, residents.count() - departures.departed()), departures.obstacles(MAX_OBSTACLES));
-            return departures.hasMovedAnything();
+                            Math.max(1, residents.count() - reconciler.departed()),
+                            reconciler.obstacles(MAX_OBSTACLES)));
+            publish(Math.max(1, residents.count() - reconciler.departed()), reconciler.obstacles(MAX_OBSTACLES));
+            return reconciler.hasMovedAnything();
         }
     }
 
-    /** The nearest region that accepts the item, and in it the customer's own partition if that is possible. */
-    private Optional<PartitionId> targetOf(ItemId item, Departures departures) {
-        Relocations places = destinations.relocations();
-        Optional<OperatorPolicy> policy = destinations.policyOf(item);
-        Optional<PartitionId> nearest = places.nearest(item, policy, destinations.regionOf(partition));
-        if (nearest.isEmpty()) {
-            departures.note("no partition"
-                    + policy.filter(OperatorPolicy::restricts)
-                            .map(one -> " that policy " + one.residencyId() + " allows")
-                            .orElse("")
-                    + " accepts the item");
-            return nearest;
-        }
-        PartitionId own = new ShardMap(etcd).homeOfCustomer(item.customerId()).partition();
-        return places.accepts(own, item, policy)
-                        && destinations.regionOf(own).equals(destinations.regionOf(nearest.get()))
-                ? Optional.of(own)
-                : nearest;
+    private Optional<Relocation> relocationOf(ItemId item) {
+        PartitionId customersHome =
+                new ShardMap(etcd).homeOfCustomer(item.customerId()).partition();
+        return Optional.of(moves().of(item, customersHome));
     }
 
     private void waitFor(String obstacle) {

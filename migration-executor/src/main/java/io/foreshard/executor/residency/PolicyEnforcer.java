@@ -4,10 +4,10 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.core.placement.Relocation;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.run.OldCopySweeper;
+import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.residency.Violation;
 import io.foreshard.partitions.residency.ViolationScan;
 import io.foreshard.partitions.residency.ViolationScan.Findings;
@@ -16,13 +16,11 @@ import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
-import io.foreshard.schemas.RequestTrigger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,7 +46,10 @@ public final class PolicyEnforcer {
     /** Migrated after one look; the next one finds the others. */
     private static final int MAX_VIOLATIONS = 20_000;
 
+    private static final int MAX_OBSTACLES = 10;
+
     private final AllowedHomes homes;
+    private final EtcdClient etcd;
     private final Policies policies;
     private final Destinations destinations;
     private final Supplier<DemandedMigrations> demands;
@@ -61,7 +62,7 @@ public final class PolicyEnforcer {
     private @Nullable Set<OperatorPolicy> enforced;
     private long dueAtNanos;
     private long futileLooks;
-    private Map<String, Long> reportedObstacles = Map.of();
+    private List<String> reportedObstacles = List.of();
 
     /**
      * The policies in force.
@@ -77,6 +78,7 @@ public final class PolicyEnforcer {
      */
     public PolicyEnforcer(
             Destinations destinations,
+            EtcdClient etcd,
             Supplier<DemandedMigrations> demands,
             OldCopySweeper sweeper,
             ExecutorMetrics metrics,
@@ -85,6 +87,7 @@ public final class PolicyEnforcer {
         this.homes = new AllowedHomes(destinations.configuration().toTopology());
         this.policies = destinations.policies();
         this.destinations = destinations;
+        this.etcd = etcd;
         this.demands = demands;
         this.sweeper = sweeper;
         this.metrics = metrics;
@@ -177,33 +180,16 @@ public final class PolicyEnforcer {
 
     /** Returns whether anything was moved. */
     private boolean migrate(Set<OperatorPolicy> inForce, List<Violation> violations) throws InterruptedException {
-        Map<String, Long> obstacles = new TreeMap<>();
-        try (DemandedMigrations migrations = demands.get()) {
-            if (!migrations.awaitEvents()) {
-                LOG.warn("items that policies forbid are not migrated yet: Kafka does not answer");
-                return false;
-            }
-            for (Violation violation :
-                    violations.stream().filter(Violation::isHome).toList()) {
-                Relocation relocation = destinations.relocations().of(violation);
-                if (relocation.target().isEmpty()) {
-                    obstacles.merge(relocation.obstacle(), 1L, Long::sum);
-                } else if (migrations.awaitRoom(() -> goesOn(inForce))) {
-                    String reason = "policy " + violation.policy().residencyId() + " forbids " + violation.at();
-                    migrations.request(
-                            violation.item(),
-                            violation.at(),
-                            relocation.target().get(),
-                            new DemandedMigrations.Demand("policy-", RequestTrigger.POLICY, reason));
-                }
-            }
-            migrations.awaitAll(() -> goesOn(inForce));
-            migrations.failures().forEach((why, count) -> obstacles.merge(why, count, Long::sum));
+        try (Reconciler reconciler = new Reconciler(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
+            reconciler.moveItems(
+                    violations.stream().filter(Violation::isHome).toList(),
+                    violation -> destinations.relocations().of(violation));
+            List<String> obstacles = reconciler.obstacles(MAX_OBSTACLES);
             if (!obstacles.isEmpty() && !obstacles.equals(reportedObstacles)) {
                 LOG.warn("items stay where a policy forbids them, so many for each reason: {}", obstacles);
             }
             reportedObstacles = obstacles;
-            return migrations.moved() > 0;
+            return reconciler.hasMovedAnything();
         }
     }
 }

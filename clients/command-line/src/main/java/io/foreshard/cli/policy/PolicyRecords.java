@@ -12,6 +12,7 @@ import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
@@ -99,7 +100,8 @@ public final class PolicyRecords {
         } catch (ExecutionException | TimeoutException | KafkaException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new CommandFailure(
-                    "the settings of topic '" + topic + "' cannot be read, nothing was changed: " + cause.getMessage()
+                    "the settings of topic '" + topic + "' cannot be read, nothing was changed: "
+                            + Objects.requireNonNullElse(cause.getMessage(), "no answer in time")
                             + "; if it does not exist, run foreshard init",
                     e);
         }

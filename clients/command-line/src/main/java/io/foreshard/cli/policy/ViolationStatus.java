@@ -5,7 +5,7 @@ import io.foreshard.cli.Deployment;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.placement.Relocation;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.etcd.ControlKeys;
@@ -78,12 +78,12 @@ final class ViolationStatus {
         if (!violation.isHome()) {
             return "a copy without a migration: it goes when the executors have cleaned up";
         }
-        Relocation relocation = relocations.of(violation);
-        if (relocation.target().isEmpty()) {
-            return "stays: " + relocation.obstacle();
+        Relocation relocation = relocations.unlessStopped(relocations.of(violation));
+        if (relocation instanceof Relocation.Blocked blocked) {
+            return "stays: " + blocked.obstacle();
         }
         String failure = failures.get(violation.item());
-        return "waits for its migration to " + relocation.target().get()
+        return "waits for its migration to " + ((Relocation.Wanted) relocation).target()
                 + (failure == null ? "" : "; the last attempt failed: " + VisibleText.of(failure));
     }
 }

@@ -1,6 +1,6 @@
 package io.foreshard.core.placement;
 
-import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
@@ -39,26 +39,22 @@ public record AllowedHomes(Topology topology) {
     }
 
     /**
-     * Where the first item of a customer is created if its home by the default rule is forbidden: in this region if the policy allows that,
-     * else in any allowed one; among several partitions by the customer's hash, as the default rule chooses.
+     * Returns where a new item is created whose home by the map is forbidden: as near to this region as the policy allows. The write has nowhere else to go, so
+     * if all allowed partitions are full, drained or unreachable, one of them is chosen all the same, and a drained one last.
      *
      * @return empty if the policy allows no partition at all
      */
-    public Optional<PartitionId> first(OperatorPolicy policy, String customerId, Region here) {
-        return first(policy, customerId, here, partition -> false);
-    }
-
-    /** The same, but a drained partition is chosen only if the policy allows no other. */
     public Optional<PartitionId> first(
-            OperatorPolicy policy, String customerId, Region here, Predicate<PartitionId> isDrained) {
-        List<PartitionId> open = of(policy).stream().filter(isDrained.negate()).toList();
-        List<PartitionId> allowed = open.isEmpty() ? of(policy) : open;
-        List<PartitionId> nearby = allowed.stream()
-                .filter(partition -> topology.regionOf(partition).equals(Optional.of(here)))
-                .toList();
-        List<PartitionId> candidates = nearby.isEmpty() ? allowed : nearby;
-        return candidates.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new DefaultRule(candidates, 1).homeOf(customerId).partition());
+            OperatorPolicy policy, String customerId, Region here, PartitionChooser chooser) {
+        ItemId all = new ItemId(customerId, ItemId.WHOLE_CUSTOMER);
+        Predicate<PartitionId> isAllowed = partition -> allows(policy, partition);
+        Predicate<PartitionId> isDrained = partition -> chooser.states()
+                .apply(partition)
+                .filter(PartitionState::draining)
+                .isPresent();
+        PartitionChooser lastResort = PartitionChooser.ignoringStates(topology);
+        return chooser.nearest(all, here, isAllowed)
+                .or(() -> lastResort.nearest(all, here, isAllowed.and(isDrained.negate())))
+                .or(() -> lastResort.nearest(all, here, isAllowed));
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.Topology;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,13 +24,8 @@ public final class PartitionBoard {
         states.put(state.partition(), state);
     }
 
-    public Optional<PartitionState> state(PartitionId partition) {
-        return Optional.ofNullable(states.get(partition));
-    }
-
-    /** Whether something may move into this partition: reachable, not draining, not full. */
-    public boolean accepts(PartitionId partition) {
-        PartitionState state = states.get(partition);
-        return state == null || (state.reachable() && !state.draining() && state.fill() < headroom);
+    /** Returns a chooser that follows this board. */
+    public PartitionChooser chooser(Topology topology) {
+        return new PartitionChooser(topology, headroom, partition -> Optional.ofNullable(states.get(partition)));
     }
 }

@@ -19,6 +19,12 @@ public record PartitionState(
         boolean draining)
         implements Serializable {
 
+    /** Returns the state after so many bytes have arrived. */
+    public PartitionState plus(long moreBytes) {
+        return new PartitionState(
+                partition, reachable, items, bytes + moreBytes, capacityBytes, latencyMicros, draining);
+    }
+
     /** Share of the capacity in use, 0 without a limit. */
     public double fill() {
         return capacityBytes <= 0 ? 0 : (double) bytes / capacityBytes;

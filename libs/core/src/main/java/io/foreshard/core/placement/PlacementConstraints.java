@@ -16,7 +16,6 @@ public final class PlacementConstraints {
     private final Topology topology;
     private final ControlGroup controlGroup;
     private final PolicySet policies;
-    private final PartitionBoard board;
     private final PartitionChooser chooser;
 
     public PlacementConstraints(
@@ -24,8 +23,7 @@ public final class PlacementConstraints {
         this.topology = topology;
         this.controlGroup = controlGroup;
         this.policies = policies;
-        this.board = board;
-        this.chooser = new PartitionChooser(topology, board);
+        this.chooser = board.chooser(topology);
     }
 
     public Topology topology() {
@@ -40,10 +38,10 @@ public final class PlacementConstraints {
         return controlGroup.contains(item.customerId());
     }
 
-    /** The partition to move an item to: its pin, else the best one of the region; empty if there is none. */
+    /** The partition to move an item to: its pin, else one of the region; empty if there is none. */
     public Optional<PartitionId> partitionFor(ItemId item, Region target) {
         Optional<PartitionId> pin = policies.of(item).flatMap(OperatorPolicy::pinnedPartition);
-        return pin.isPresent() ? pin.filter(board::accepts) : chooser.choose(item, target);
+        return pin.isPresent() ? pin.filter(chooser::accepts) : chooser.within(item, target, partition -> true);
     }
 
     /** Why this item may neither move nor be prefetched at all, or empty if it may. */

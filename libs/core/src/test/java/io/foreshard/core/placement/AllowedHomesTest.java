@@ -29,7 +29,7 @@ class AllowedHomesTest {
 
     private final AllowedHomes homes = new AllowedHomes(new Topology(
             List.of(EU, UK, US),
-            Map.of(EU, Map.of(UK, FAR, US, FAR), UK, Map.of(US, FAR)),
+            Map.of(EU, Map.of(UK, FAR, US, FAR), UK, Map.of(US, FAR.dividedBy(2))),
             Map.of(EU_1, EU, EU_2, EU, UK_1, UK, US_1, US)));
 
     private static OperatorPolicy policy(@Nullable Set<Region> regions, @Nullable PartitionId pin) {
@@ -48,18 +48,35 @@ class AllowedHomesTest {
     }
 
     @Test
-    void a_new_customer_starts_at_the_pin_else_nearby_else_anywhere_that_is_allowed() {
-        assertEquals(Optional.of(UK_1), homes.first(policy(null, UK_1), "c", EU));
-        assertEquals(Optional.of(UK_1), homes.first(policy(Set.of(EU, UK), null), "c", UK));
-        assertEquals(Optional.empty(), homes.first(policy(Set.of(), null), "c", UK));
+    void a_new_customer_starts_at_the_pin_else_nearby_else_in_the_nearest_allowed_region() {
+        PartitionChooser chooser = PartitionChooser.ignoringStates(homes.topology());
+        assertEquals(Optional.of(UK_1), homes.first(policy(null, UK_1), "c", EU, chooser));
+        assertEquals(Optional.of(UK_1), homes.first(policy(Set.of(EU, UK), null), "c", UK, chooser));
+        assertEquals(Optional.empty(), homes.first(policy(Set.of(), null), "c", UK, chooser));
         Set<PartitionId> nearby = new HashSet<>();
         Set<PartitionId> elsewhere = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            nearby.add(homes.first(policy(Set.of(EU, UK), null), "c" + i, EU).orElseThrow());
-            elsewhere.add(homes.first(policy(Set.of(EU, UK), null), "c" + i, US).orElseThrow());
+            nearby.add(homes.first(policy(Set.of(EU, UK), null), "c" + i, EU, chooser)
+                    .orElseThrow());
+            elsewhere.add(homes.first(policy(Set.of(EU, UK), null), "c" + i, US, chooser)
+                    .orElseThrow());
         }
         assertEquals(Set.of(EU_1, EU_2), nearby, "customers spread over the partitions of the region");
-        assertEquals(Set.of(EU_1, EU_2, UK_1), elsewhere);
+        assertEquals(Set.of(UK_1), elsewhere);
+    }
+
+    @Test
+    void a_full_or_drained_partition_gets_a_new_customer_only_if_no_other_is_allowed() {
+        PartitionBoard board = new PartitionBoard(0.9);
+        board.put(new PartitionState(EU_1, true, 0, 95, 100, 0, false));
+        board.put(new PartitionState(EU_2, true, 0, 0, 100, 0, true));
+        PartitionChooser chooser = board.chooser(homes.topology());
+
+        for (int i = 0; i < 20; i++) {
+            assertEquals(Optional.of(UK_1), homes.first(policy(Set.of(EU, UK), null), "c" + i, EU, chooser));
+            assertEquals(Optional.of(EU_1), homes.first(policy(Set.of(EU), null), "c" + i, EU, chooser));
+            assertEquals(Optional.of(EU_2), homes.first(policy(null, EU_2), "c" + i, EU, chooser));
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.SignUpRefusedException;
@@ -78,13 +79,14 @@ public final class SignUps {
         if (hasEntry && isAllowed) {
             return new Step(home, Optional.empty());
         }
-        Relocations places = new Relocations(configuration, controls.read(), spaces::get);
-        PartitionId nearest = places.nearest(item, policy, here).orElse(home.partition());
+        Targets places =
+                new Targets(new Relocations(configuration, controls.read(), spaces::get).chooser(), any -> policy);
+        PartitionId nearest = places.nearest(item, here).orElse(home.partition());
         Optional<PartitionId> target = store(home.partition())
                 .tables()
                 .orElseThrow(() -> new SignUpRefusedException("partition " + home.partition() + " cannot hold tables"))
                 .signUp(item, nearest)
-                .map(first -> places.accepts(first, item, policy) ? first : nearest);
+                .map(first -> places.accepts(first, item) ? first : nearest);
         if (!isAllowed && target.equals(Optional.of(home.partition()))) {
             throw new StoreException(
                     StoreException.Code.OVERLOADED,

@@ -3,6 +3,7 @@ package io.foreshard.executor.residency;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
@@ -27,10 +28,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Moves customers out of one partition: first the home of their future items, which gives every existing item an entry in the map, and then these items.
- * What a customer has elsewhere stays there. Thread-safe; calls block.
+ * Performs one round of the moves that policies, evacuations and capacities want. It keeps to the operators' holds and pauses and to its share of the executors'
+ * limit, and counts the reasons for which something stays. Thread-safe; calls block.
  */
-final class Departures implements AutoCloseable {
+final class Reconciler implements AutoCloseable {
 
     /** Each changes the home of one customer at a time. */
     private static final int THREADS = 8;
@@ -38,8 +39,6 @@ final class Departures implements AutoCloseable {
     private final Destinations destinations;
     private final EtcdClient etcd;
     private final ShardMap map;
-    private final PartitionId source;
-    private final DemandedMigrations.Demand demand;
     private final BooleanSupplier continues;
     private final DemandedMigrations migrations;
     private final Map<String, Long> obstacles = new ConcurrentHashMap<>();
@@ -47,37 +46,48 @@ final class Departures implements AutoCloseable {
     private final AtomicLong handedOver = new AtomicLong();
 
     /** @param migrations is closed together with this */
-    Departures(
-            Destinations destinations,
-            EtcdClient etcd,
-            DemandedMigrations migrations,
-            PartitionId source,
-            DemandedMigrations.Demand demand,
-            BooleanSupplier continues) {
+    Reconciler(Destinations destinations, EtcdClient etcd, DemandedMigrations migrations, BooleanSupplier continues) {
         this.destinations = destinations;
         this.etcd = etcd;
         this.map = new ShardMap(etcd);
-        this.source = source;
-        this.demand = demand;
         this.continues = continues;
         this.migrations = migrations;
     }
 
     /**
-     * Returns when the migrations have committed or failed.
+     * Moves single items, and returns when their migrations have committed or failed.
      *
-     * @param targetOf where an item goes, or empty if it stays; the item {@link ItemId#WHOLE_CUSTOMER} stands for the future ones
-     * @param meanwhile runs about every second
+     * @param relocationOf is asked just before each request, because a round can take minutes
      */
-    void move(List<String> customers, Function<ItemId, Optional<PartitionId>> targetOf, Runnable meanwhile)
-            throws InterruptedException {
-        if (!migrations.awaitEvents()) {
-            note("Kafka does not answer");
+    <T> void moveItems(List<T> items, Function<T, Relocation> relocationOf) throws InterruptedException {
+        if (!awaitEvents()) {
             return;
         }
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("departures"));
+        for (T item : items) {
+            boolean unused = request(Optional.of(relocationOf.apply(item)));
+        }
+        migrations.awaitAll(continues);
+    }
+
+    /**
+     * Moves customers out of one partition: first the home of their future items, which gives every existing item an entry in the map, and then these items. What
+     * a customer has elsewhere stays there. It returns when the migrations have committed or failed.
+     *
+     * @param relocationOf returns empty for an item that need not leave; the item {@link ItemId#WHOLE_CUSTOMER} stands for the future ones
+     * @param meanwhile runs about every second
+     */
+    void moveCustomers(
+            PartitionId source,
+            List<String> customers,
+            Function<ItemId, Optional<Relocation>> relocationOf,
+            Runnable meanwhile)
+            throws InterruptedException {
+        if (!awaitEvents()) {
+            return;
+        }
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("reconciler"));
         try {
-            customers.forEach(customer -> threads.execute(() -> attempt(customer, targetOf)));
+            customers.forEach(customer -> threads.execute(() -> attempt(source, customer, relocationOf)));
             threads.shutdown();
             while (!threads.awaitTermination(1, TimeUnit.SECONDS)) {
                 meanwhile.run();
@@ -88,9 +98,9 @@ final class Departures implements AutoCloseable {
         }
     }
 
-    private void attempt(String customer, Function<ItemId, Optional<PartitionId>> targetOf) {
+    private void attempt(PartitionId source, String customer, Function<ItemId, Optional<Relocation>> relocationOf) {
         try {
-            if (migrations.awaitRoom(continues) && move(customer, targetOf)) {
+            if (migrations.awaitRoom(continues) && move(source, customer, relocationOf)) {
                 departed.incrementAndGet();
             }
         } catch (StoreException | ControlPlaneException e) {
@@ -101,32 +111,24 @@ final class Departures implements AutoCloseable {
     }
 
     /** Returns whether all of the customer is on its way. */
-    private boolean move(String customer, Function<ItemId, Optional<PartitionId>> targetOf)
+    private boolean move(PartitionId source, String customer, Function<ItemId, Optional<Relocation>> relocationOf)
             throws InterruptedException {
         boolean complete = true;
         if (map.homeOfCustomer(customer).partition().equals(source)) {
-            Optional<PartitionId> target = target(new ItemId(customer, ItemId.WHOLE_CUSTOMER), targetOf);
-            complete = target.isPresent();
-            if (target.isPresent()) {
-                Home unused = new CustomerAssignments(
-                                etcd, destinations.stores().byPartition())
-                        .handOver(customer, target.get(), demand.idPrefix() + source);
-                handedOver.incrementAndGet();
-            }
+            Optional<Relocation.Wanted> handover = relocationOf
+                    .apply(new ItemId(customer, ItemId.WHOLE_CUSTOMER))
+                    .flatMap(this::admit);
+            handover.ifPresent(this::handOver);
+            complete = handover.isPresent();
         }
-        for (ItemId item : itemsAtSource(customer)) {
-            Optional<PartitionId> target = target(item, targetOf);
-            if (target.isPresent() && migrations.awaitRoom(continues)) {
-                migrations.request(item, source, target.get(), demand);
-            } else {
-                complete = false;
-            }
+        for (ItemId item : itemsAt(source, customer)) {
+            complete &= request(relocationOf.apply(item));
         }
         return complete;
     }
 
     /** The rows of a table group have no entry while they are in the partition that was adopted. */
-    private Set<ItemId> itemsAtSource(String customer) {
+    private Set<ItemId> itemsAt(PartitionId source, String customer) {
         CustomerItems items = new CustomerItems(
                 map,
                 id -> Objects.requireNonNull(destinations.stores().byPartition().get(id)));
@@ -147,17 +149,43 @@ final class Departures implements AutoCloseable {
         return found;
     }
 
-    private Optional<PartitionId> target(ItemId item, Function<ItemId, Optional<PartitionId>> targetOf) {
-        Optional<PartitionId> target = targetOf.apply(item);
-        if (target.isPresent() && destinations.isBlocked(item, source, target.get())) {
-            note("an operator has paused or held migrations");
+    private boolean awaitEvents() throws InterruptedException {
+        boolean follows = migrations.awaitEvents();
+        if (!follows) {
+            note("Kafka does not answer");
+        }
+        return follows;
+    }
+
+    private void handOver(Relocation.Wanted move) {
+        String id = DemandedMigrations.idPrefixOf(move.cause()) + move.source();
+        Home unused = new CustomerAssignments(etcd, destinations.stores().byPartition())
+                .handOver(move.item().customerId(), move.target(), id);
+        handedOver.incrementAndGet();
+    }
+
+    /** Returns whether a migration was requested. */
+    private boolean request(Optional<Relocation> relocation) throws InterruptedException {
+        Optional<Relocation.Wanted> move = relocation.flatMap(this::admit);
+        if (move.isEmpty() || !migrations.awaitRoom(continues)) {
+            return false;
+        }
+        migrations.request(move.get());
+        return true;
+    }
+
+    /** Returns the move if it can be made now, and otherwise counts its obstacle. */
+    private Optional<Relocation.Wanted> admit(Relocation relocation) {
+        Relocation now = destinations.relocations().unlessStopped(relocation);
+        if (now instanceof Relocation.Blocked blocked) {
+            note(blocked.obstacle());
             return Optional.empty();
         }
-        return target;
+        return Optional.of((Relocation.Wanted) now);
     }
 
     /** Counts a reason for which something stays. */
-    void note(String obstacle) {
+    private void note(String obstacle) {
         obstacles.merge(obstacle, 1L, Long::sum);
     }
 

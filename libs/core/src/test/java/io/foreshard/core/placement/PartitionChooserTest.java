@@ -2,6 +2,7 @@ package io.foreshard.core.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
@@ -13,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class FirstHomeChooserTest {
+class PartitionChooserTest {
 
     private static final Region EU = new Region("eu");
     private static final Region US = new Region("us");
@@ -26,7 +27,7 @@ class FirstHomeChooserTest {
     private static final int CUSTOMERS = 10_000;
 
     private final Map<PartitionId, PartitionState> states = new HashMap<>();
-    private final FirstHomeChooser chooser = new FirstHomeChooser(
+    private final PartitionChooser chooser = new PartitionChooser(
             new Topology(
                     List.of(AP, US, EU),
                     Map.of(
@@ -42,7 +43,8 @@ class FirstHomeChooserTest {
 
     private double shareOf(PartitionId partition) {
         long chosen = IntStream.range(0, CUSTOMERS)
-                .filter(i -> chooser.choose("customer-" + i, EU, any -> true).equals(Optional.of(partition)))
+                .filter(i -> chooser.nearest(new ItemId("customer-" + i, "cart"), EU, any -> true)
+                        .equals(Optional.of(partition)))
                 .count();
         return (double) chosen / CUSTOMERS;
     }
@@ -67,8 +69,10 @@ class FirstHomeChooserTest {
     void theNearestAllowedRegionStandsInForOneThatIsFullOrDrained() {
         holds(EU_1, 95 * GIB, 100 * GIB);
         states.put(EU_2, new PartitionState(EU_2, true, 0, 0, 0, 0, true));
-        assertEquals(Optional.of(US_1), chooser.choose("anna", EU, any -> true));
-        assertEquals(Optional.of(AP_1), chooser.choose("anna", EU, partition -> !partition.equals(US_1)));
-        assertEquals(Optional.empty(), chooser.choose("anna", EU, EU_1::equals));
+        assertEquals(Optional.of(US_1), chooser.nearest(new ItemId("anna", "cart"), EU, any -> true));
+        assertEquals(
+                Optional.of(AP_1),
+                chooser.nearest(new ItemId("anna", "cart"), EU, partition -> !partition.equals(US_1)));
+        assertEquals(Optional.empty(), chooser.nearest(new ItemId("anna", "cart"), EU, EU_1::equals));
     }
 }

@@ -1,0 +1,10 @@
+/**
+ * Decides the moves that are not made for demand: those for a policy, for an evacuation, and for a partition that is over its capacity. Each reason is a pure
+ * function that returns a {@link Relocation} for an item, and the executor's reconciler performs them.
+ *
+ * <p>This package is internal and may change in any release.
+ */
+@NullMarked
+package io.foreshard.core.relocation;
+
+import org.jspecify.annotations.NullMarked;
