@@ -53,7 +53,12 @@ class AccessValidationTest {
     void oneLineFromTheFutureDoesNotHideTheRunOfAnotherRegion() throws Exception {
         try (AnalysisHarness analysis = AnalysisHarness.open(Map.of())) {
             long now = NOW.toEpochMilli();
-            analysis.clock(now).access("anna", "cart", "eu-west", countedAt(NOW.plusSeconds(240)).toEpochMilli());
+            analysis.clock(now)
+                    .access(
+                            "anna",
+                            "cart",
+                            "eu-west",
+                            countedAt(NOW.plusSeconds(240)).toEpochMilli());
             analysis.clock(now + 5_000).access("anna", "cart", "us-east", now + 5_000);
 
             assertEquals(
@@ -63,7 +68,8 @@ class AccessValidationTest {
     }
 
     private Instant countedAt(Instant logged) {
-        return Instant.ofEpochMilli(check("anna", "cart", "eu-west", logged).orElseThrow().getTimestamp());
+        return Instant.ofEpochMilli(
+                check("anna", "cart", "eu-west", logged).orElseThrow().getTimestamp());
     }
 
     private RejectionReason reason(String customer, String item, String region, Instant time) {
