@@ -122,7 +122,7 @@ class LayeringTest {
     @ParameterizedTest
     @CsvSource({
         "jetcd, io.etcd.., partitions.etcd..",
-        "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. examples.. stack.shop..",
+        "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. examples.. stack.shop.. stack.chaos..",
         "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
         "Flink, org.apache.flink.., flink.. stack..",
     })
