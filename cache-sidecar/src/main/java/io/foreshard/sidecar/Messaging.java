@@ -5,14 +5,13 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.TimeScale;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
-import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.SchemaDirectory;
@@ -25,11 +24,9 @@ import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.log.AccessLog;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -97,22 +94,11 @@ final class Messaging {
         return new ChangePublisher(store, producer, name(Topic.ITEM_CHANGES), clock);
     }
 
-    /** Asks executors to move an item that may not stay where it is. Requests carry event time. */
-    void requestMigration(ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed) {
-        TimeScale timeScale = configuration.timeScale();
-        Instant now = clock.instant();
-        MigrationRequest request = MigrationRequest.newBuilder()
-                .setId("policy-" + UUID.randomUUID())
-                .setCustomerId(item.customerId())
-                .setItemId(item.itemId())
-                .setSourcePartition(from.partition().name())
-                .setTargetPartition(to.name())
-                .setExpectedEpoch(from.epoch())
-                .setVerdict(Verdict.CONFIDENT)
-                .setTrigger(RequestTrigger.POLICY)
-                .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
-                .setDeadline(timeScale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
-                .setReason(reason)
+    /** Asks executors to move an item that may not stay where it is. */
+    void requestMigration(
+            Trigger trigger, ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed) {
+        MigrationRequest request = new MoveRequests(configuration.timeScale(), clock, DEADLINE)
+                .of(trigger, item, from, to, reason)
                 .build();
         String topic = name(Topic.MIGRATION_REQUESTS);
         var message = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), codec.encode(request));

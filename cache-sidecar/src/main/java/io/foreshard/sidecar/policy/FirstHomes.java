@@ -6,6 +6,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PartitionChooser;
@@ -69,7 +70,7 @@ public final class FirstHomes implements AutoCloseable {
     @FunctionalInterface
     public interface MigrationRequests {
         /** @param ifFailed called if Kafka does not take the request */
-        void send(ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed);
+        void send(Trigger trigger, ItemId item, Home from, PartitionId to, String reason, Consumer<Exception> ifFailed);
     }
 
     /**
@@ -160,7 +161,7 @@ public final class FirstHomes implements AutoCloseable {
         boolean exists = homeless.version() > 0 || (store != null && leaveTrace(store, item, home.epoch()));
         if (exists) {
             String reason = "policy " + homeless.policy().id();
-            requests.send(item, home, target.get(), reason, failure -> {
+            requests.send(Trigger.POLICY, item, home, target.get(), reason, failure -> {
                 requested.invalidate(item);
                 failures.warn(
                         "new items cannot be created where policies allow them, since no migration can be requested: {}",

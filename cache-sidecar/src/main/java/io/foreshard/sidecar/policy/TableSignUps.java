@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.SignUpRefusedException;
@@ -109,7 +110,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         var unusedEnded = home.whenComplete((found, failure) -> moved.cancel(false));
         // The sidecar follows only those parts of the map that it was asked for.
         var unusedRead = moves.map().refresh(item, from.epoch());
-        moves.requests().send(item, from, target, "sign-up in " + here, home::completeExceptionally);
+        moves.requests().send(Trigger.SIGN_UP, item, from, target, "sign-up in " + here, home::completeExceptionally);
     }
 
     private HomeException answer(ItemId item, Throwable failure) {

@@ -52,7 +52,7 @@ class FirstHomesTest {
                         new AllowedHomes(topology),
                         new CustomerAssignments(unused, Map.of()),
                         Map.of(),
-                        (item, from, to, reason, ifFailed) -> {
+                        (trigger, item, from, to, reason, ifFailed) -> {
                             sent.add(to);
                             ifFailed.accept(new IllegalStateException("not authorized"));
                         },

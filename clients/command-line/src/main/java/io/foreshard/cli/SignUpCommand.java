@@ -5,15 +5,17 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.partitions.residency.SignUps;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +67,9 @@ public final class SignUpCommand extends RequestCommand {
             out().println(VisibleText.of(item) + " is at home in " + step.home().partition());
             return 0;
         }
-        // Like a sidecar's request, it has to pass a policy that excludes the customer from moves.
-        MigrationRequest request = MigrationRequest.newBuilder(
-                        new OperatorRequests(configuration, "sign-up in " + region)
-                                .of(item, step.home(), step.target().get()))
-                .setTrigger(RequestTrigger.POLICY)
+        MigrationRequest request = new MoveRequests(
+                        configuration.timeScale(), InstantSource.system(), OperatorRequests.DEADLINE)
+                .of(Trigger.SIGN_UP, item, step.home(), step.target().get(), "sign-up in " + region)
                 .build();
         return request(client, List.of(request), request.getId());
     }

@@ -4,14 +4,13 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.TimeScale;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.partitions.etcd.MapEntry;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
-import io.foreshard.schemas.Verdict;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -64,20 +63,8 @@ public record OperatorRequests(ForeshardConfiguration configuration, String reas
     }
 
     private MigrationRequest request(ItemId item, Home home, PartitionId target, @Nullable String group) {
-        TimeScale scale = configuration.timeScale();
-        Instant now = Instant.now();
-        return MigrationRequest.newBuilder()
-                .setId("operator-" + UUID.randomUUID())
-                .setCustomerId(item.customerId())
-                .setItemId(item.itemId())
-                .setSourcePartition(home.partition().name())
-                .setTargetPartition(target.name())
-                .setExpectedEpoch(home.epoch())
-                .setVerdict(Verdict.CONFIDENT)
-                .setTrigger(RequestTrigger.OPERATOR)
-                .setCreatedAt(scale.toEventTime(now).toEpochMilli())
-                .setDeadline(scale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
-                .setReason(reason)
+        return new MoveRequests(configuration.timeScale(), InstantSource.system(), DEADLINE)
+                .of(Trigger.OPERATOR, item, home, target, reason)
                 .setGroup(group)
                 .build();
     }

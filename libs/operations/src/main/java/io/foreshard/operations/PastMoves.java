@@ -1,6 +1,7 @@
 package io.foreshard.operations;
 
 import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import java.time.Instant;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -169,7 +169,7 @@ final class PastMoves {
         if (reason.isEmpty()) {
             return "";
         }
-        boolean byPlanner = Set.of("SCORE", "RUN", "FORECAST", "ANOMALY").contains(trigger);
+        boolean byPlanner = Trigger.named(trigger).followsDemand();
         return Words.sentence((byPlanner ? "The planner's reason: " : "Reason: ") + reason);
     }
 }

@@ -9,8 +9,8 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.executor.run.Limit;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -39,9 +39,9 @@ record IncomingRequest(
         return new IncomingRequest(partition, offset, item, source, target, request, notBefore, Optional.of(limit));
     }
 
-    /** Whether it waits for the end of another migration of the item: what a policy demands has to happen in any case. */
+    /** Whether it waits for the end of another migration of the item, because it has to happen in any case. */
     boolean isPatient() {
-        return request.getTrigger() == RequestTrigger.POLICY;
+        return MoveRequests.triggerOf(request).isMandatory();
     }
 
     /** The record to create: its times are clock times. */
@@ -65,6 +65,6 @@ record IncomingRequest(
                 "REQUESTED",
                 Optional.ofNullable(request.getGroup()),
                 Optional.ofNullable(request.getReverses()),
-                new Origin(request.getTrigger().name(), request.getReason()));
+                new Origin(MoveRequests.triggerOf(request).name(), request.getReason()));
     }
 }

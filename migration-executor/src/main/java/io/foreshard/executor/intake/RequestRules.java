@@ -6,10 +6,11 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.executor.customers.CustomerRequests;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -57,18 +58,17 @@ record RequestRules(Topology topology, ControlGroup controlGroup, TimeScale time
         if (!eventTime.isBefore(deadline)) {
             return refuse(Refusal.Cause.EXPIRED, "deadline " + deadline + ", event time now " + eventTime);
         }
-        boolean demanded = request.getTrigger() == RequestTrigger.POLICY;
-        if (!demanded && request.getTrigger() != RequestTrigger.OPERATOR && controlGroup.contains(item.customerId())) {
+        Trigger trigger = MoveRequests.triggerOf(request);
+        if (!trigger.movesControlGroup() && controlGroup.contains(item.customerId())) {
             return refuse(Refusal.Cause.CONTROL_GROUP, "the customer is in the control group");
         }
         PartitionId target = new PartitionId(request.getTargetPartition());
-        Optional<Refusal> byPolicy = facts.policy().flatMap(policy -> refusal(policy, target, demanded));
+        Optional<Refusal> byPolicy = facts.policy().flatMap(policy -> refusal(policy, target, trigger));
         return byPolicy.isPresent() ? byPolicy : refusal(target, facts);
     }
 
-    /** @param demanded whether a policy demands the move, which then overrides an exclusion */
-    private Optional<Refusal> refusal(OperatorPolicy policy, PartitionId target, boolean demanded) {
-        if (policy.excluded() && !demanded) {
+    private Optional<Refusal> refusal(OperatorPolicy policy, PartitionId target, Trigger trigger) {
+        if (policy.excluded() && !trigger.isMandatory()) {
             return refuse(Refusal.Cause.POLICY_EXCLUDED, "policy " + policy.id() + " excludes the item");
         }
         Optional<PartitionId> pin = policy.pinnedPartition();

@@ -10,6 +10,7 @@ import io.foreshard.core.migration.Verdict;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.MigrationObserver.Cost;
 import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
@@ -91,7 +92,7 @@ public record MigrationEvents(String executor, TimeScale timeScale) {
                 .setVerdict(request.getVerdict().name())
                 .setPredictedArrival(request.getPredictedArrival())
                 .setGroup(request.getGroup())
-                .setTrigger(request.getTrigger().name())
+                .setTrigger(MoveRequests.triggerOf(request).name())
                 .setReason(request.getReason())
                 .build();
     }

@@ -3,8 +3,8 @@ package io.foreshard.executor.residency;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.relocation.CapacityMoves;
-import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class Balancing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancing.class);
-    private static final String ID_PREFIX = DemandedMigrations.idPrefixOf(Relocation.Cause.CAPACITY);
+    private static final String ID_PREFIX = Trigger.CAPACITY.idPrefix();
     private static final int PAGE = 1_000;
 
     /** Longer than the sizes of the stores lag behind. */

@@ -9,11 +9,10 @@ import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
-import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
@@ -23,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -58,7 +56,7 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
     private final IntSupplier capacity;
     private final TopicFollower<MigrationEvent> events;
     private final Thread follower;
-    private final TimeScale timeScale;
+    private final MoveRequests requests;
     private final InstantSource clock = InstantSource.system();
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
     private final ExecutorService lookUps =
@@ -78,7 +76,7 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
         this.map = map;
         this.outbox = outbox;
         this.capacity = capacity;
-        this.timeScale = timeScale;
+        this.requests = new MoveRequests(timeScale, clock, DEADLINE);
         this.events = eventSource.follower(this);
         this.follower = DaemonThreads.start("demanded-events", events);
     }
@@ -130,26 +128,9 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
 
     /** Has no effect if the map names another home than the source. */
     void request(Relocation.Wanted move) {
-        String id = idPrefixOf(move.cause()) + UUID.randomUUID();
+        String id = MoveRequests.newId(move.trigger());
         underWay.put(id, clock.instant());
         lookUps.execute(() -> send(id, move));
-    }
-
-    /** Returns how the ids of the migrations with this cause begin. */
-    static String idPrefixOf(Relocation.Cause cause) {
-        return switch (cause) {
-            case POLICY -> "policy-";
-            case EVACUATION -> "evacuation-";
-            case CAPACITY -> "balance-";
-        };
-    }
-
-    /** The trigger is also a permission. That of policies moves the control group and excluded items too, which cannot stay in an evacuated partition. */
-    private static RequestTrigger triggerOf(Relocation.Cause cause) {
-        return switch (cause) {
-            case POLICY, EVACUATION -> RequestTrigger.POLICY;
-            case CAPACITY -> RequestTrigger.OPERATOR;
-        };
     }
 
     private void send(String id, Relocation.Wanted move) {
@@ -159,7 +140,9 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
                 underWay.remove(id);
                 return;
             }
-            MigrationRequest request = request(id, move, home);
+            MigrationRequest request = requests.of(move.trigger(), move.item(), home, move.target(), move.reason())
+                    .setId(id)
+                    .build();
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
             var unused = outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
                     .whenComplete((sent, failure) -> {
@@ -170,23 +153,6 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
         } catch (ControlPlaneException e) {
             failed(id, "etcd did not answer");
         }
-    }
-
-    private MigrationRequest request(String id, Relocation.Wanted move, Home home) {
-        Instant now = clock.instant();
-        return MigrationRequest.newBuilder()
-                .setId(id)
-                .setCustomerId(move.item().customerId())
-                .setItemId(move.item().itemId())
-                .setSourcePartition(home.partition().name())
-                .setTargetPartition(move.target().name())
-                .setExpectedEpoch(home.epoch())
-                .setVerdict(Verdict.CONFIDENT)
-                .setTrigger(triggerOf(move.cause()))
-                .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
-                .setDeadline(timeScale.toEventTime(now.plus(DEADLINE)).toEpochMilli())
-                .setReason(move.reason())
-                .build();
     }
 
     private void failed(String id, String why) {

@@ -158,7 +158,7 @@ final class Reconciler implements AutoCloseable {
     }
 
     private void handOver(Relocation.Wanted move) {
-        String id = DemandedMigrations.idPrefixOf(move.cause()) + move.source();
+        String id = move.trigger().idPrefix() + move.source();
         Home unused = new CustomerAssignments(etcd, destinations.stores().byPartition())
                 .handOver(move.item().customerId(), move.target(), id);
         handedOver.incrementAndGet();

@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MigrationEvent;
@@ -30,9 +31,6 @@ import java.util.function.LongPredicate;
  * Thread-safe.
  */
 final class EvidenceCollector implements AutoCloseable {
-
-    /** How the ids of the sidecars' requests begin. A sign-up moves no data, so it does not count as a migration. */
-    private static final String SIGN_UP = "policy-";
 
     private final Topology topology;
     private final List<ServedAccess> served = new ArrayList<>();
@@ -77,7 +75,8 @@ final class EvidenceCollector implements AutoCloseable {
     }
 
     private synchronized void onMigration(MigrationEvent event) {
-        if (event.getMigrationId().startsWith(SIGN_UP) || !seenEvents.add(event.getId())) {
+        // A sign-up moves no data, so it does not count as a migration.
+        if (Trigger.named(event.getTrigger()) == Trigger.SIGN_UP || !seenEvents.add(event.getId())) {
             return;
         }
         MoveObserved move = moves.computeIfAbsent(event.getMigrationId(), id -> first(event));

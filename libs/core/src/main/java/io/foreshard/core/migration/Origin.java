@@ -1,12 +1,10 @@
 package io.foreshard.core.migration;
 
-import java.util.Set;
-
 /**
  * Why a migration was requested. It is kept with the record so that whichever executor ends the migration can report it.
  * Immutable.
  *
- * @param trigger what led to the request, as the request names it; empty if that is not known
+ * @param trigger the name of a {@link Trigger}; empty if that is not known
  * @param reason in words; it is cut to {@link #MAX_REASON_LENGTH} characters, because every step writes it to etcd again
  */
 public record Origin(String trigger, String reason) {
@@ -16,16 +14,13 @@ public record Origin(String trigger, String reason) {
     /** The origin of a record that an earlier release has written. */
     public static final Origin UNKNOWN = new Origin("", "");
 
-    private static final Set<String> TRIGGERS_OF_DEMAND = Set.of("SCORE", "RUN", "FORECAST", "ANOMALY");
-
     public Origin {
         if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH) {
             reason = reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH - 1)) + "…";
         }
     }
 
-    /** Returns whether the move is meant to save waiting time. Those of operators, policies and evacuations have to happen whether they pay or not. */
     boolean followsDemand() {
-        return TRIGGERS_OF_DEMAND.contains(trigger);
+        return Trigger.named(trigger).followsDemand();
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.core.relocation;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.placement.PartitionState;
@@ -73,7 +74,7 @@ public final class CapacityMoves {
     public Optional<Relocation> of(ItemId item) {
         return Optional.ofNullable(planned.get(item))
                 .map(target -> new Relocation.Wanted(
-                        item, source, target, Relocation.Cause.CAPACITY, source + " is over its capacity"));
+                        item, source, target, Trigger.CAPACITY, source + " is over its capacity"));
     }
 
     private boolean hasToStay(String customerId, Set<ItemId> items) {

@@ -3,6 +3,7 @@ package io.foreshard.core.relocation;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.OperatorPolicy;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ public record EvacuationMoves(PartitionId source, Targets targets) {
                 && targets.accepts(customersHome, item)
                 && targets.regionOf(customersHome).equals(targets.regionOf(nearest.get()));
         PartitionId target = joinsCustomer ? customersHome : nearest.get();
-        return new Relocation.Wanted(item, source, target, Relocation.Cause.EVACUATION, source + " is being evacuated");
+        return new Relocation.Wanted(item, source, target, Trigger.EVACUATION, source + " is being evacuated");
     }
 
     /**

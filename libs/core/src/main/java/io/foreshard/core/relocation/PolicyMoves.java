@@ -2,6 +2,7 @@ package io.foreshard.core.relocation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PartitionChooser;
@@ -28,6 +29,6 @@ public final class PolicyMoves {
                     .collect(Collectors.joining("; ")));
         }
         String reason = "policy " + policy.residencyId() + " forbids " + home;
-        return new Relocation.Wanted(item, home, target.get(), Relocation.Cause.POLICY, reason);
+        return new Relocation.Wanted(item, home, target.get(), Trigger.POLICY, reason);
     }
 }

@@ -2,23 +2,17 @@ package io.foreshard.core.relocation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Trigger;
 
 /** What becomes of an item that should leave its partition. Immutable. */
 public sealed interface Relocation {
 
-    /** Why an item should leave. */
-    enum Cause {
-        POLICY,
-        EVACUATION,
-        CAPACITY
-    }
-
     /**
      * The item is to move.
      *
-     * @param reason the cause in words, as operators see it
+     * @param reason the trigger in words, as operators see it
      */
-    record Wanted(ItemId item, PartitionId source, PartitionId target, Cause cause, String reason)
+    record Wanted(ItemId item, PartitionId source, PartitionId target, Trigger trigger, String reason)
             implements Relocation {}
 
     /** The item has to stay for now. */

@@ -1,5 +1,6 @@
 package io.foreshard.core.relocation;
 
+import io.foreshard.core.migration.Trigger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -107,7 +108,7 @@ class RelocationTest {
     @Test
     void aPinIsTheOnlyTarget() {
         assertEquals(
-                new Relocation.Wanted(CART, EU_1, US_1, Relocation.Cause.POLICY, "policy p forbids eu-1"),
+                new Relocation.Wanted(CART, EU_1, US_1, Trigger.POLICY, "policy p forbids eu-1"),
                 PolicyMoves.of(CART, EU_1, policy(null, US_1), chooser));
 
         holds(US_1, 900);

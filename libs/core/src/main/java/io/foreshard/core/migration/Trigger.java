@@ -1,0 +1,70 @@
+package io.foreshard.core.migration;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/**
+ * What has led to a migration, and what such a migration may override.
+ *
+ * <p>Executors of earlier releases take a request's permissions from its symbol, and would refuse an evacuation under a symbol that they do not know. A trigger
+ * without a symbol of its own is therefore requested under the one with the same permissions, and the beginning of the request's id identifies it.
+ */
+public enum Trigger {
+    UNKNOWN,
+    SCORE,
+    RUN,
+    FORECAST,
+    ANOMALY,
+    OPERATOR,
+    /** A program moves what a customer has in one partition. */
+    DRAIN,
+    POLICY,
+    EVACUATION,
+    CAPACITY,
+    SIGN_UP;
+
+    /** Returns the trigger that a record or an event names, which is {@link #UNKNOWN} for that of a later release. */
+    public static Trigger named(String name) {
+        return Arrays.stream(values())
+                .filter(trigger -> trigger.name().equals(name))
+                .findAny()
+                .orElse(UNKNOWN);
+    }
+
+    /** Returns the trigger of a request. Its id never gives it a permission that its symbol lacks. */
+    public static Trigger ofRequest(String symbol, String id) {
+        Trigger requested = named(symbol);
+        return Arrays.stream(values())
+                .filter(trigger -> trigger.requestedAs() == requested && id.startsWith(trigger.idPrefix()))
+                .findAny()
+                .orElse(requested);
+    }
+
+    /** Returns the trigger whose name stands in the request. */
+    public Trigger requestedAs() {
+        return switch (this) {
+            case EVACUATION, SIGN_UP -> POLICY;
+            case CAPACITY -> OPERATOR;
+            case UNKNOWN, SCORE, RUN, FORECAST, ANOMALY, OPERATOR, DRAIN, POLICY -> this;
+        };
+    }
+
+    /** Returns how the id begins if an executor, a sidecar or an operator makes the request. */
+    public String idPrefix() {
+        return this == CAPACITY ? "balance-" : name().toLowerCase(Locale.ROOT).replace('_', '-') + "-";
+    }
+
+    /** Returns whether the move is meant to save waiting time. The others have to happen whether they pay or not. */
+    public boolean followsDemand() {
+        return this == SCORE || this == RUN || this == FORECAST || this == ANOMALY;
+    }
+
+    /** Returns whether the item must not stay. Such a move overrides an exclusion, and waits for the end of another migration of the item. */
+    public boolean isMandatory() {
+        return requestedAs() == POLICY;
+    }
+
+    public boolean movesControlGroup() {
+        return isMandatory() || requestedAs() == OPERATOR;
+    }
+}
