@@ -1,5 +1,6 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.sidecar.policy.NearestHome;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -352,14 +353,8 @@ final class SidecarProcess implements Service {
         if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
             return NewCustomers.BY_RULE;
         }
-        var sources = new LocalCustomers.Sources(
-                map,
-                new CustomerAssignments(etcd, stores),
-                chooser(),
-                policies,
-                partition -> ready && plane().homes().isDown(partition));
-        return resources.add(
-                new LocalCustomers(region, configuration.sidecar().requestTimeout(), sources, metrics.registry()));
+        var nearest = new NearestHome(region, chooser(), policies, partition -> ready && plane().homes().isDown(partition));
+return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(etcd, stores), configuration.sidecar().requestTimeout(), metrics.registry()));
     }
 
     private PartitionChooser chooser() {

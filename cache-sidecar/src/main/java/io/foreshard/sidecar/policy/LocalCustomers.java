@@ -3,10 +3,6 @@ package io.foreshard.sidecar.policy;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.Region;
-import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments;
@@ -25,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,38 +41,29 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
     /** After this time without contact, writes do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
-    private final Region here;
     private final long patienceMillis;
-    private final List<PartitionId> nearby;
-    private final Sources sources;
-    private final AllowedHomes allowed;
+    private final ShardMapReader map;
+    private final CustomerAssignments assignments;
+    private final NearestHome nearest;
     private final Counter placed;
     private final Counter failed;
     private final Map<String, CompletableFuture<Home>> underWay = new ConcurrentHashMap<>();
     private final Lane<Request> lane;
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
 
-    /**
-     * What it decides by.
-     *
-     * @param isDown whether this process has had no answer from a partition recently
-     */
-    public record Sources(
-            ShardMapReader map,
-            CustomerAssignments assignments,
-            PartitionChooser chooser,
-            RegionPolicies policies,
-            Predicate<PartitionId> isDown) {}
-
     private record Request(String customerId, PartitionId wanted, CompletableFuture<Home> home) {}
 
     /** @param patience how long a write waits for the home of its customer */
-    public LocalCustomers(Region here, Duration patience, Sources sources, MeterRegistry registry) {
+    public LocalCustomers(
+            NearestHome nearest,
+            ShardMapReader map,
+            CustomerAssignments assignments,
+            Duration patience,
+            MeterRegistry registry) {
         this.patienceMillis = Math.min(patience.toMillis(), MAX_PATIENCE.toMillis());
-        this.here = here;
-        this.sources = sources;
-        this.nearby = sources.chooser().topology().partitionsIn(here);
-        this.allowed = new AllowedHomes(sources.chooser().topology());
+        this.nearest = nearest;
+        this.map = map;
+        this.assignments = assignments;
         this.placed = counter(registry, "assigned");
         this.failed = counter(registry, "failed");
         this.lane = new Lane<>("new-customers", THREADS, MAX_QUEUED, CustomerAssignments.MAX_CUSTOMERS, this::assign);
@@ -93,24 +79,14 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
     /** Only the home by the rule has the rule's epoch, so customers with an entry in the map are never asked about. */
     @Override
     public boolean mayBelongElsewhere(Home home) {
-        boolean byRule = sources.map()
-                .rule()
-                .filter(rule -> rule.epoch() == home.epoch())
-                .isPresent();
-        return byRule && !isOnlyChoice(home.partition());
-    }
-
-    private boolean isOnlyChoice(PartitionId partition) {
-        return nearby.size() == 1
-                && nearby.contains(partition)
-                && sources.policies().isEveryHomeAllowed()
-                && sources.chooser().accepts(partition);
+        boolean byRule = map.rule().filter(rule -> rule.epoch() == home.epoch()).isPresent();
+        return byRule && !nearest.isAlways(home.partition());
     }
 
     @Override
     public CompletableFuture<Home> place(ItemId first, Home byRule) {
         String customerId = first.customerId();
-        Optional<PartitionId> wanted = choose(first).filter(partition -> !partition.equals(byRule.partition()));
+        Optional<PartitionId> wanted = nearest.of(first).filter(partition -> !partition.equals(byRule.partition()));
         if (wanted.isEmpty()) {
             return CompletableFuture.completedFuture(byRule);
         }
@@ -127,7 +103,7 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
     }
 
     private void request(Request request) {
-        if (sources.map().silence().compareTo(SILENCE) > 0) {
+        if (map.silence().compareTo(SILENCE) > 0) {
             fail(List.of(request), "etcd does not answer");
         } else if (!lane.offer(request)) {
             fail(List.of(request), MAX_QUEUED + " customers wait for a home");
@@ -136,33 +112,17 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
         }
     }
 
-    /** The home serves the first item and all later ones. If their policies contradict each other, the first item moves on by itself. */
-    private Optional<PartitionId> choose(ItemId first) {
-        ItemId all = new ItemId(first.customerId(), ItemId.WHOLE_CUSTOMER);
-        Predicate<PartitionId> forAll = allowedFor(all).and(sources.isDown().negate());
-        return sources.chooser()
-                .nearest(all, here, forAll.and(allowedFor(first)))
-                .or(() -> sources.chooser().nearest(all, here, forAll));
-    }
-
-    private Predicate<PartitionId> allowedFor(ItemId item) {
-        Optional<OperatorPolicy> policy = sources.policies().of(item);
-        return partition ->
-                policy.map(found -> allowed.allows(found, partition)).orElse(true);
-    }
-
     private void assign(List<Request> batch) {
         Map<String, Request> requests = new HashMap<>();
         batch.stream().filter(one -> !one.home().isDone()).forEach(one -> requests.put(one.customerId(), one));
         Map<String, PartitionId> wanted = new HashMap<>();
         requests.forEach((customerId, request) -> wanted.put(customerId, request.wanted()));
         try {
-            sources.assignments()
-                    .assignNew(
-                            wanted,
-                            (customerId, home) -> Objects.requireNonNull(requests.get(customerId))
-                                    .home()
-                                    .complete(home));
+            assignments.assignNew(
+                    wanted,
+                    (customerId, home) -> Objects.requireNonNull(requests.get(customerId))
+                            .home()
+                            .complete(home));
         } catch (StoreException | ControlPlaneException e) {
             fail(batch, String.valueOf(e.getMessage()));
         }

@@ -4,8 +4,9 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.placement.PartitionChooser;
+import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.run.Limits;
@@ -52,18 +53,15 @@ public record CustomerHomes(
         });
     }
 
-    /** Whether the item's own policy allows this home. */
-    boolean allows(ItemId item, PartitionId target) {
-        AllowedHomes allowed = new AllowedHomes(configuration.toTopology());
-        return policies.apply(item)
-                .map(policy -> allowed.allows(policy, target))
-                .orElse(true);
+    /** Returns where the policies allow items, whatever the state of the partitions. */
+    Targets targets() {
+        return new Targets(PartitionChooser.ignoringStates(configuration.toTopology()), policies);
     }
 
     /** Why the customer's items must not be created in this partition now, or empty if they may. */
     Optional<String> obstacle(String customerId, PartitionId source, PartitionId target) {
         ItemId all = new ItemId(customerId, ItemId.WHOLE_CUSTOMER);
-        if (!allows(all, target)) {
+        if (!targets().allowedFor(all).test(target)) {
             return Optional.of("a policy does not allow the customer in " + target);
         }
         if (limits.isDraining(target)) {

@@ -2,14 +2,9 @@ package io.foreshard.executor.customers;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.core.PartitionId;
-import io.foreshard.core.TimeScale;
-import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.MigrationState;
-import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.core.placement.PartitionChooser;
+import io.foreshard.core.migration.Trigger;
+import io.foreshard.core.relocation.CustomerSteps;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
@@ -18,19 +13,19 @@ import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerMoveRecords;
 import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
 import io.foreshard.partitions.etcd.MigrationRecords;
+import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves one customer: its items move, the customer is handed over, and the items that were created meanwhile follow. Each item is an ordinary migration with
+ * Moves one customer by the steps that {@link CustomerSteps} decides on. Each item is an ordinary migration with
  * its own request, so limits, pauses and policies apply to it. What is left to do is read from the map and the stores, so a successor needs no state.
  *
  * <p>{@link #advance} blocks, and one thread at a time may call it. Any thread may call {@link #onEvent}.
@@ -69,13 +64,13 @@ final class CustomerMove {
     private final CustomerHomes homes;
     private final Outbox outbox;
     private final MigrationReporter reporter;
-    private final Topology topology;
-    private final TimeScale timeScale;
+    private final CustomerSteps steps;
+    private final MoveRequests requests;
     private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
     private final Deque<Map.Entry<ItemId, Home>> toRequest = new ArrayDeque<>();
     private final Map<String, ItemId> requested = new ConcurrentHashMap<>();
 
-    /** These items were outside the target when this executor first looked. Later ones do not delay the handover. */
+    /** These items were outside the target when this executor first looked. */
     private @Nullable Set<ItemId> firstItems;
 
     private volatile @Nullable String failure;
@@ -88,8 +83,9 @@ final class CustomerMove {
         this.homes = homes;
         this.outbox = outbox;
         this.reporter = reporter;
-        this.topology = homes.configuration().toTopology();
-        this.timeScale = homes.configuration().timeScale();
+        this.steps = new CustomerSteps(
+                Trigger.named(move.trigger()), move.source(), move.target(), move.deadline(), homes.targets());
+        this.requests = new MoveRequests(homes.configuration().timeScale(), InstantSource.system(), ITEM_DEADLINE);
     }
 
     String id() {
@@ -151,16 +147,13 @@ final class CustomerMove {
             return;
         }
         Home home = homes.map().homeOfCustomer(move.customerId());
-        boolean handoverIsDue = isMovedFrom(home.partition(), move.target());
-        Map<ItemId, Home> left = itemsLeft();
+        Map<ItemId, Home> left = steps.itemsLeft(items());
         Set<ItemId> first = firstItems == null ? Set.copyOf(left.keySet()) : firstItems;
         firstItems = first;
-        if (handoverIsDue) {
-            left.keySet().retainAll(first);
-        }
-        if (!left.isEmpty()) {
-            plan(left);
-        } else if (handoverIsDue) {
+        CustomerSteps.Step step = steps.next(home.partition(), left, first);
+        if (step instanceof CustomerSteps.MoveItems due) {
+            plan(due.items());
+        } else if (step instanceof CustomerSteps.HandOver) {
             homes.obstacle(move.customerId(), home.partition(), move.target())
                     .ifPresentOrElse(
                             this::waitOrFail, () -> homes.handOver(move.customerId(), move.target(), move.id()));
@@ -169,42 +162,13 @@ final class CustomerMove {
         }
     }
 
-    /** A request that empties a partition moves only what is in that partition. */
-    private boolean isMovedFrom(PartitionId home, PartitionId target) {
-        boolean onlySource = move.trigger().equals(RequestTrigger.DRAIN.name());
-        return !home.equals(target) && (!onlySource || home.equals(move.source()));
-    }
-
-    /** Items stay behind if a policy of their own keeps them, and rows if the target's region cannot hold them. */
-    private Map<ItemId, Home> itemsLeft() {
+    private Map<ItemId, Home> items() {
         Map<ItemId, Home> items = homes.items().values(move.customerId());
         items.putAll(homes.items()
                 .rows(
                         move.customerId(),
                         (rows, why) -> LOG.warn("{} is left out: {}", VisibleText.of(rows), why.getMessage())));
-        items.entrySet()
-                .removeIf(one -> targetOf(one.getKey())
-                        .filter(target -> isMovedFrom(one.getValue().partition(), target))
-                        .filter(target -> homes.allows(one.getKey(), target) && !isExcluded(one.getKey()))
-                        .isEmpty());
         return items;
-    }
-
-    private boolean isExcluded(ItemId item) {
-        return !move.trigger().equals(RequestTrigger.POLICY.name())
-                && homes.policies().apply(item).map(OperatorPolicy::excluded).orElse(false);
-    }
-
-    /** Rows that the target cannot hold go to another partition of its region, which has to be the same one at each look. */
-    private Optional<PartitionId> targetOf(ItemId item) {
-        List<PartitionId> able = topology.regionOf(move.target())
-                .map(region -> topology.partitionsFor(item, region))
-                .orElse(List.of());
-        return able.contains(move.target())
-                ? Optional.of(move.target())
-                : topology.regionOf(move.target())
-                        .flatMap(region ->
-                                PartitionChooser.ignoringStates(topology).within(item, region, partition -> true));
     }
 
     /** An item that has another migration is waited for, without requests that would only be refused. */
@@ -216,12 +180,12 @@ final class CustomerMove {
         Optional<String> obstacle = Optional.empty();
         for (Map.Entry<ItemId, Home> one : left.entrySet()) {
             MigrationRecord other = others.get(one.getKey());
-            if (other == null || givesWay(other)) {
+            if (other == null || steps.givesWay(other, this::isCleanUpBlocked, Instant.now())) {
                 toRequest.add(one);
                 continue;
             }
             String why = "migration " + other.migrationId() + " of " + other.item() + " is in state " + other.state();
-            if (!other.target().equals(move.target()) || other.state() == MigrationState.ABORTING) {
+            if (!steps.isHelpedBy(other)) {
                 obstacle = Optional.of(why);
             }
         }
@@ -231,17 +195,8 @@ final class CustomerMove {
         }
     }
 
-    /** A cooldown or a probation gives way to a request. An executor of an earlier release may refuse instead, so the deadline ends the tries. */
-    private boolean givesWay(MigrationRecord other) {
-        boolean isInTime = Instant.now().isBefore(move.deadline());
-        if (other.state() == MigrationState.COOLDOWN) {
-            Optional<PartitionId> back = Optional.of(other.sourceHome().partition());
-            boolean isReverse = back.equals(targetOf(other.item()));
-            return (isInTime || isReverse)
-                    && new CleanUpObstacles(homes.etcd()).get(other).isEmpty();
-        }
-        boolean isUndecided = other.state().compareTo(MigrationState.FROZEN) < 0;
-        return isInTime && isUndecided && other.verdict() == Verdict.PROBATION;
+    private boolean isCleanUpBlocked(MigrationRecord other) {
+        return !new CleanUpObstacles(homes.etcd()).get(other).isEmpty();
     }
 
     private void waitOrFail(String obstacle) {
@@ -265,20 +220,9 @@ final class CustomerMove {
     }
 
     private MigrationRequest request(ItemId item, Home home) {
-        Instant now = Instant.now();
-        return MigrationRequest.newBuilder()
+        return requests.of(steps.trigger(), item, home, steps.targetOf(item).orElseThrow(), move.reason())
                 .setId(move.id() + "/" + UUID.randomUUID())
-                .setCustomerId(item.customerId())
-                .setItemId(item.itemId())
-                .setSourcePartition(home.partition().name())
-                .setTargetPartition(targetOf(item).orElseThrow().name())
-                .setExpectedEpoch(home.epoch())
-                .setVerdict(io.foreshard.schemas.Verdict.CONFIDENT)
-                .setTrigger(RequestTrigger.valueOf(move.trigger()))
-                .setCreatedAt(timeScale.toEventTime(now).toEpochMilli())
-                .setDeadline(timeScale.toEventTime(now.plus(ITEM_DEADLINE)).toEpochMilli())
                 .setGroup(move.id())
-                .setReason(move.reason())
                 .build();
     }
 

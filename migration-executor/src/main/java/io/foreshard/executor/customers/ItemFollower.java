@@ -1,11 +1,11 @@
 package io.foreshard.executor.customers;
 
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,26 +136,21 @@ public final class ItemFollower {
         }
     }
 
-    /** Deleted and expired items do not count: nothing would ever move them. */
     private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
         PartitionId target = moved.target();
         PartitionId present = customer.home().partition();
-        Home arrived = customer.values().get(moved.item());
-        if (present.equals(target)
-                || arrived == null
-                || !arrived.partition().equals(target)
-                || customer.isBeingMoved()
+        if (customer.isBeingMoved()
                 || isSingleKey(customer, moved.item())
                 || homes.obstacle(customer.id(), present, target).isPresent()) {
             return false;
         }
         try {
-            return Stream.concat(
-                            Stream.of(present),
-                            customer.values().values().stream().map(Home::partition))
-                    .distinct()
-                    .filter(partition -> !partition.equals(target))
-                    .noneMatch(partition -> homes.items().ownsAnyValue(partition, customer.id()));
+            return HomeChoice.followsItem(
+                    moved.item(),
+                    target,
+                    present,
+                    customer.values(),
+                    partition -> homes.items().ownsAnyValue(partition, customer.id()));
         } catch (StoreException e) {
             failures.warn("a customer has not followed its items: {}", e.getMessage());
             return false;

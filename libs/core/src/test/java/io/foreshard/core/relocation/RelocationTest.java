@@ -1,19 +1,23 @@
 package io.foreshard.core.relocation;
 
-import io.foreshard.core.migration.Trigger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.placement.PartitionState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -178,5 +182,61 @@ class RelocationTest {
 
         assertEquals(List.of("c2"), relieve(2_000, 0, 100, 100, 100).customers());
         assertEquals(List.of(), relieve(2_000, 1, 100, 100, 100).customers());
+    }
+
+    private CustomerSteps toEurope(Trigger trigger) {
+        return new CustomerSteps(trigger, US_1, EU_2, Instant.EPOCH, targets);
+    }
+
+    @Test
+    void aCustomerIsHandedOverAfterItsFirstItemsAndBeforeLaterOnes() {
+        CustomerSteps move = toEurope(Trigger.OPERATOR);
+        Map<ItemId, Home> first = Map.of(CART, new Home(US_1, 1));
+        Map<ItemId, Home> later = Map.of(new ItemId("anna", "wishes"), new Home(US_1, 1));
+
+        assertEquals(new CustomerSteps.MoveItems(first), move.next(US_1, first, first.keySet()));
+        assertEquals(new CustomerSteps.HandOver(), move.next(US_1, later, first.keySet()));
+        assertEquals(new CustomerSteps.MoveItems(later), move.next(EU_2, later, first.keySet()));
+        assertEquals(new CustomerSteps.Done(), move.next(EU_2, Map.of(), first.keySet()));
+    }
+
+    @Test
+    void theTriggerAndThePoliciesSayWhichItemsOfACustomerMove() {
+        ItemId rows = new ItemId("anna", "shop");
+        ItemId excluded = new ItemId("anna", "archive");
+        ItemId american = new ItemId("anna", "taxes");
+        policies.put(excluded, new OperatorPolicy("p", "*", "*", null, null, true, null, null));
+        policies.put(american, policy(Set.of(US), null));
+        Home source = new Home(US_1, 1);
+        Map<ItemId, Home> all = Map.of(CART, new Home(UK_1, 1), rows, source, excluded, source, american, source);
+
+        assertEquals(
+                Set.of(CART, rows), toEurope(Trigger.OPERATOR).itemsLeft(all).keySet());
+        assertEquals(
+                Set.of(CART, rows, excluded),
+                toEurope(Trigger.POLICY).itemsLeft(all).keySet());
+        assertEquals(Set.of(rows), toEurope(Trigger.DRAIN).itemsLeft(all).keySet());
+        assertEquals(Optional.of(EU_1), toEurope(Trigger.OPERATOR).targetOf(rows));
+    }
+
+    @Test
+    void aNewCustomerStartsWhereItsFirstItemMayBeUnlessItsOwnPolicyForbidsThat() {
+        assertEquals(Optional.of(UK_1), HomeChoice.ofNewCustomer(CART, US, targets, one -> !one.equals(US_1)));
+
+        policies.put(CART, policy(Set.of(UK), null));
+        assertEquals(Optional.of(UK_1), HomeChoice.ofNewCustomer(CART, US, targets, one -> true));
+
+        policies.put(new ItemId("anna", ItemId.WHOLE_CUSTOMER), policy(null, EU_3));
+        assertEquals(Optional.of(EU_3), HomeChoice.ofNewCustomer(CART, US, targets, one -> true));
+    }
+
+    @Test
+    void aCustomerFollowsItsLastItem() {
+        Map<ItemId, Home> entries = Map.of(CART, new Home(EU_1, 5), new ItemId("anna", "wishes"), new Home(UK_1, 4));
+
+        assertTrue(HomeChoice.followsItem(CART, EU_1, US_1, entries, EU_1::equals));
+        assertFalse(HomeChoice.followsItem(CART, EU_1, US_1, entries, US_1::equals));
+        assertFalse(HomeChoice.followsItem(CART, EU_1, US_1, entries, UK_1::equals));
+        assertFalse(HomeChoice.followsItem(CART, EU_2, US_1, entries, one -> false), "the item has moved on");
     }
 }

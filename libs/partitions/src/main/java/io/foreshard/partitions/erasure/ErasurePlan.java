@@ -3,6 +3,7 @@ package io.foreshard.partitions.erasure;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.RowErasure;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What an erasure is going to do, as found before it changes anything. It closes only what knows the customer, since closing writes the id. Immutable.
@@ -162,15 +162,12 @@ public record ErasurePlan(
             return Optional.of(nextHome(Optional.ofNullable(entries.get(item)), adopted, installations.keySet()));
         }
 
-        /** The customer keeps its home, unless that is about to be removed. */
         private PartitionId nextHome(Optional<MapEntry> entry, PartitionId byRule, Set<PartitionId> able) {
             Optional<PartitionId> present =
                     entry.flatMap(one -> one.home().partition().equals(Erasures.CLOSED)
                             ? one.previous()
                             : Optional.of(one.home().partition()));
-            return Stream.concat(present.stream(), Stream.of(byRule))
-                    .filter(partition -> able.contains(partition) && !evacuating.contains(partition))
-                    .findFirst()
+            return HomeChoice.afterErasure(present, byRule, able, evacuating)
                     .orElseThrow(
                             () -> refused(byRule + " is being evacuated; try again when it has left the default rule"));
         }

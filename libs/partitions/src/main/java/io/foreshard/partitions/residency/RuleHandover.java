@@ -5,6 +5,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.homes.RuleChange;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -90,7 +90,7 @@ public final class RuleHandover {
     public void perform(UnaryOperator<DefaultRule> successor) {
         DefaultRule rule = map.rule().orElseThrow();
         if (rule.names(leaving)) {
-            replace(rule, successor.apply(rule));
+            replace(new RuleChange(leaving, rule, successor.apply(rule)));
         }
         if (evacuations.handovers().contains(leaving)) {
             open(map.rule().orElseThrow());
@@ -98,25 +98,26 @@ public final class RuleHandover {
         }
     }
 
-    private void replace(DefaultRule rule, DefaultRule next) {
-        Map<String, PartitionId> heirs = new TreeMap<>(next.tableGroups());
-        heirs.keySet().removeIf(group -> !leaving.equals(rule.tableGroups().get(group)));
+    private void replace(RuleChange change) {
+        DefaultRule rule = change.present();
+        DefaultRule next = change.next();
+        Map<String, PartitionId> heirs = change.heirsOfGroups();
         requireInstalled(heirs);
         Stream.concat(Stream.of(leaving), next.partitions().stream())
                 .forEach(partition -> store(partition).initialize(rule));
         if (!evacuations.handovers().contains(leaving)) {
             // A closed store takes no records, so two partitions that are closed at once would wait for each other.
             require(evacuations.handovers().isEmpty(), "another partition is leaving it");
-            copyRecords(rule, next, heirs);
+            copyRecords(change);
             evacuations.beginHandover(leaving);
         }
         long closedAt = map.currentEpoch() + EPOCH_MARGIN;
         require(map.rule().equals(Optional.of(rule)), "the default rule was changed meanwhile");
         heirs.forEach((group, heir) -> tables(leaving).close(group, heir));
-        if (rule.partitions().contains(leaving)) {
+        if (change.affectsItems()) {
             store(leaving).initialize(new DefaultRule(List.of(NOWHERE), closedAt).withTableGroups(rule.tableGroups()));
         }
-        copyRecords(rule, next, heirs);
+        copyRecords(change);
         // An assignment that the partition has obeyed must reach its next home before the rule can name that home.
         new CustomerAssignments(etcd, stores).completeAll();
         require(map.currentEpoch() < closedAt - EPOCH_MARGIN / 2, "it has taken too long");
@@ -130,10 +131,12 @@ public final class RuleHandover {
                 "run foreshard tables install " + group + " for " + heir));
     }
 
-    private void copyRecords(DefaultRule rule, DefaultRule next, Map<String, PartitionId> heirs) {
-        heirs.forEach(
-                (group, heir) -> tables(leaving).pin(group, rule.epoch(), page -> copyRows(rule, group, heir, page)));
-        if (!rule.partitions().contains(leaving)) {
+    private void copyRecords(RuleChange change) {
+        DefaultRule rule = change.present();
+        change.heirsOfGroups()
+                .forEach((group, heir) ->
+                        tables(leaving).pin(group, rule.epoch(), page -> copyRows(rule, group, heir, page)));
+        if (!change.affectsItems()) {
             return;
         }
         // Once the store is closed, the closing epoch keeps an assignment that it has refused from succeeding later.
@@ -143,23 +146,17 @@ public final class RuleHandover {
             require(continues.getAsBoolean(), "this process has stopped");
             CustomerPage page = store(leaving).listCustomers(cursor, PAGE);
             Map<String, Home> byRule = page.customers().stream()
-                    .filter(customer -> rule.homeOf(customer).partition().equals(leaving))
+                    .filter(change::affects)
                     .collect(Collectors.toMap(customer -> customer, customer -> here));
-            copyHomes(store(leaving).noteHomes(byRule, here.epoch()), rule, next);
+            copyHomes(store(leaving).noteHomes(byRule, here.epoch()), change);
             cursor = page.next();
         } while (!cursor.equals(ItemPage.END));
     }
 
-    private void copyHomes(Map<String, Home> homes, DefaultRule rule, DefaultRule next) {
-        Map<PartitionId, Map<String, Home>> byHeir = new HashMap<>();
-        homes.forEach((customer, home) -> {
-            PartitionId heir = next.homeOf(customer).partition();
-            // A store becomes a customer's home only by the steps of an assignment.
-            if (!heir.equals(home.partition())) {
-                byHeir.computeIfAbsent(heir, first -> new HashMap<>()).put(customer, home);
-            }
-        });
-        byHeir.forEach((heir, redirections) -> store(heir).noteHomes(redirections, rule.epoch()));
+    private void copyHomes(Map<String, Home> homes, RuleChange change) {
+        change.redirections(homes)
+                .forEach((heir, redirections) ->
+                        store(heir).noteHomes(redirections, change.present().epoch()));
         evacuations.addCustomers(Maps.filterValues(homes, home -> leaving.equals(home.partition())));
     }
 

@@ -1,0 +1,107 @@
+package io.foreshard.core.relocation;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Topology;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Trigger;
+import io.foreshard.core.migration.Verdict;
+import io.foreshard.core.placement.OperatorPolicy;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Decides the steps of a requested move of a whole customer: its items move, the customer is handed over, and the items that were created meanwhile follow.
+ * Immutable, if the targets are.
+ *
+ * @param deadline until when other migrations of the items are asked to give way
+ * @param targets should ignore the state of the partitions, so that an item has the same target at each look
+ */
+public record CustomerSteps(
+        Trigger trigger, PartitionId source, PartitionId target, Instant deadline, Targets targets) {
+
+    /** What comes next. */
+    public sealed interface Step {}
+
+    /** These items have to leave these homes. */
+    public record MoveItems(Map<ItemId, Home> items) implements Step {}
+
+    /** The customer's future items are to be created in the target. */
+    public record HandOver() implements Step {}
+
+    /** Everything that may move is in the target's region. */
+    public record Done() implements Step {}
+
+    /**
+     * @param home where the customer's new items are created
+     * @param left the present result of {@link #itemsLeft}
+     * @param first the items that were left at the first look; later ones do not delay the handover, or a busy customer would never get it
+     */
+    public Step next(PartitionId home, Map<ItemId, Home> left, Set<ItemId> first) {
+        boolean handoverIsDue = isMovedFrom(home, target);
+        Map<ItemId, Home> due = new LinkedHashMap<>(left);
+        if (handoverIsDue) {
+            due.keySet().retainAll(first);
+        }
+        if (!due.isEmpty()) {
+            return new MoveItems(due);
+        }
+        return handoverIsDue ? new HandOver() : new Done();
+    }
+
+    /** Returns those that still have to move. Items stay behind if a policy of their own keeps them, and rows if the target's region cannot hold them. */
+    public Map<ItemId, Home> itemsLeft(Map<ItemId, Home> all) {
+        Map<ItemId, Home> left = new LinkedHashMap<>(all);
+        left.entrySet()
+                .removeIf(one -> isExcluded(one.getKey())
+                        || targetOf(one.getKey())
+                                .filter(to -> isMovedFrom(one.getValue().partition(), to))
+                                .filter(targets.allowedFor(one.getKey()))
+                                .isEmpty());
+        return left;
+    }
+
+    /** Rows that the target cannot hold go to another partition of its region. */
+    public Optional<PartitionId> targetOf(ItemId item) {
+        Topology topology = targets.chooser().topology();
+        return topology.regionOf(target)
+                .flatMap(region -> topology.partitionsFor(item, region).contains(target)
+                        ? Optional.of(target)
+                        : targets.chooser().within(item, region, partition -> true));
+    }
+
+    /**
+     * Returns whether another migration of an item gives way to a request, as a cooldown or a probation does. An executor of an earlier release may refuse instead,
+     * so the deadline ends the tries.
+     */
+    public boolean givesWay(MigrationRecord other, Predicate<MigrationRecord> isCleanUpBlocked, Instant now) {
+        boolean isInTime = now.isBefore(deadline);
+        if (other.state() == MigrationState.COOLDOWN) {
+            boolean isReverse = Optional.of(other.sourceHome().partition()).equals(targetOf(other.item()));
+            return (isInTime || isReverse) && !isCleanUpBlocked.test(other);
+        }
+        boolean isUndecided = other.state().compareTo(MigrationState.FROZEN) < 0;
+        return isInTime && isUndecided && other.verdict() == Verdict.PROBATION;
+    }
+
+    /** Returns whether another migration is taking its item to the same target, so that it is worth waiting for beyond the deadline. */
+    public boolean isHelpedBy(MigrationRecord other) {
+        return other.target().equals(target) && other.state() != MigrationState.ABORTING;
+    }
+
+    /** A request that empties a partition moves only what is in that partition. */
+    private boolean isMovedFrom(PartitionId home, PartitionId to) {
+        return !home.equals(to) && (trigger != Trigger.DRAIN || home.equals(source));
+    }
+
+    private boolean isExcluded(ItemId item) {
+        return !trigger.isMandatory()
+                && targets.policyOf().apply(item).map(OperatorPolicy::excluded).orElse(false);
+    }
+}
