@@ -5,6 +5,7 @@ import io.foreshard.console.ConsoleServer;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.http.MigrationsJson;
+import io.foreshard.executor.publish.Outbox;
 import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Resources;
@@ -39,7 +40,9 @@ final class ExecutorProcess implements Service {
     /** Closed after the rest, so that the console does not delay handing the migrations over. */
     private final Resources console = new Resources();
 
-    private final Parts parts;
+    private final ExecutorIdentity self;
+    private final EtcdSession session;
+    private final MigrationEngine engine;
     private final StatusServer api;
     private final StartUp startUp;
 
@@ -59,24 +62,29 @@ final class ExecutorProcess implements Service {
     }
 
     private ExecutorProcess(ForeshardConfiguration configuration, String id, Region region) {
-        this.parts = new Parts(configuration, id, region, resources, supervisor);
-        this.startUp = new StartUp(parts, resources, supervisor);
+        this.self = ExecutorIdentity.ofThisStart(id, region);
+        this.session = new EtcdSession(configuration, self, resources);
+        Outbox outbox = resources.add(
+                new Outbox(configuration.kafka(), configuration.kafka().clientProperties(region), supervisor));
+        this.engine = new MigrationEngine(configuration, session, outbox, resources, supervisor);
+        this.startUp = new StartUp(configuration, session, engine, outbox, resources, supervisor);
         try {
             this.api = resources.add(new StatusServer(
                             configuration.executor().bindAddress(),
                             configuration.executor().port(),
                             "executor.port (FORESHARD_EXECUTOR_PORT)",
-                            parts.metrics::scrape,
+                            engine.metrics()::scrape,
                             supervisor,
                             this::readiness)
                     .withJson(
                             "/migrations",
-                            () -> MigrationsJson.of(id, parts.runner.list(), parts.runner.obstacles(), Instant.now())));
+                            () -> MigrationsJson.of(
+                                    id, engine.runner().list(), engine.runner().obstacles(), Instant.now())));
         } catch (IllegalStateException e) {
             resources.close();
             throw e;
         }
-        LOG.info("executor {} listens on {}", parts.incarnation, api.address());
+        LOG.info("executor {} listens on {}", self.incarnation(), api.address());
     }
 
     /** Port of the HTTP API. */
@@ -93,19 +101,19 @@ final class ExecutorProcess implements Service {
         return supervisor
                 .health()
                 .require(startUp.takesRequests(), "it is waiting for etcd and Kafka, or is stopping")
-                .require(parts.plane.lease().isHeld(), "it has no lease in etcd")
+                .require(session.plane().lease().isHeld(), "it has no lease in etcd")
                 .require(startUp.knowsPolicies(), "the placement policies are not known")
-                .require(parts.stores.areProbed(), "the partitions have not been probed yet")
-                .expect(!parts.controls.inDoubt(), "pauses, holds and drains may be outdated");
+                .require(engine.stores().areProbed(), "the partitions have not been probed yet")
+                .expect(!session.controls().inDoubt(), "pauses, holds and drains may be outdated");
     }
 
     /** Takes no more requests and freezes nothing more, and lets what is being decided come to its end. */
     @Override
     public void drain() throws InterruptedException {
-        LOG.info("executor {} stops", parts.id);
-        parts.limits.stop();
+        LOG.info("executor {} stops", self.id());
+        engine.limits().stop();
         startUp.stopTakingWork();
-        if (!parts.runner.drain(DRAIN)) {
+        if (!engine.runner().drain(DRAIN)) {
             LOG.warn("some items are still frozen after {}; another executor continues with them", DRAIN);
         }
     }

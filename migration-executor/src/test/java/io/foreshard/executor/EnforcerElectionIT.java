@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.executor.publish.Outbox;
 import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.PolicyEnforcer;
@@ -46,16 +47,24 @@ class EnforcerElectionIT {
 
     private Election startEnforcer(ForeshardConfiguration configuration, Resources resources) {
         Supervisor supervisor = new Supervisor(resources, Ticker.SYSTEM, List.of());
-        Parts parts = new Parts(configuration, "executor-1", TestServers.EU, resources, supervisor);
-        SOON.until("the lease", parts.plane.lease().startInBackground()::isHeld);
-        Election election = new Election(parts.etcd, parts.plane.lease(), PolicyEnforcer.ELECTION, parts.id);
+        var session =
+                new EtcdSession(configuration, ExecutorIdentity.ofThisStart("executor-1", TestServers.EU), resources);
+        Outbox outbox = resources.add(
+                new Outbox(configuration.kafka(), configuration.kafka().clientProperties(TestServers.EU), supervisor));
+        var engine = new MigrationEngine(configuration, session, outbox, resources, supervisor);
+        SOON.until("the lease", session.plane().lease().startInBackground()::isHeld);
+        Election election = new Election(
+                session.client(),
+                session.plane().lease(),
+                PolicyEnforcer.ELECTION,
+                session.self().id());
         var policies = new PolicyEnforcer.Policies(this::policies, item -> Optional.empty());
         var enforcer = new PolicyEnforcer(
-                new Destinations(configuration, parts.stores, () -> parts.controls, policies),
-                parts.etcd,
+                new Destinations(configuration, engine.stores(), () -> session.controls(), policies),
+                session.client(),
                 EnforcerElectionIT::noMigrations,
-                parts.sweeper,
-                parts.metrics,
+                engine.sweeper(),
+                engine.metrics(),
                 election,
                 Ticker.SYSTEM);
         supervisor.start(enforcer.task());

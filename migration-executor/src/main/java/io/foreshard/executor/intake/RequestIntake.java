@@ -1,16 +1,9 @@
 package io.foreshard.executor.intake;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.Region;
-import io.foreshard.executor.customers.CustomerRequests;
-import io.foreshard.executor.publish.DeadLetters;
-import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.run.Limits;
-import io.foreshard.executor.run.MigrationRunner;
-import io.foreshard.executor.run.Stores;
 import io.foreshard.runtime.LimitedLog;
-import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ConsumerLoop;
 import java.time.Duration;
@@ -57,32 +50,18 @@ public final class RequestIntake implements Runnable {
     private final LimitedLog silence = LimitedLog.oncePerOutage(LOG);
     private long committedAtNanos = System.nanoTime();
 
-    /** The parts of the executor that the intake works with. */
-    public record Parts(
-            PoliciesInForce policies,
-            Stores stores,
-            Limits limits,
-            MigrationRunner runner,
-            CustomerRequests customers,
-            MigrationReporter reporter,
-            DeadLetters deadLetters,
-            SchemaSource schemas) {}
-
-    /**
-     * @param incarnation the name of this process in the records that it claims
-     * @param ready whether requests may be judged yet
-     */
+    /** @param ready whether requests may be judged yet */
     public RequestIntake(
             ForeshardConfiguration configuration,
             Region region,
-            String incarnation,
-            Parts parts,
+            RequestQueue queue,
+            Limits limits,
             BooleanSupplier ready) {
         this.topic = configuration.kafka().name(Topic.MIGRATION_REQUESTS);
-        this.limits = parts.limits();
+        this.limits = limits;
         this.maxWaiting = configuration.executor().concurrency();
         this.ready = ready;
-        this.queue = new RequestQueue(configuration, incarnation, parts, ready);
+        this.queue = queue;
         this.loop = new ConsumerLoop(
                 new ConsumerLoop.Settings(properties(configuration, region), LEAVE_TIMEOUT, "no requests are taken"),
                 new Taking());

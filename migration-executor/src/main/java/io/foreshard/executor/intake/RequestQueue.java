@@ -3,12 +3,13 @@ package io.foreshard.executor.intake;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
-import io.foreshard.executor.customers.CustomerRequests;
-import io.foreshard.executor.run.Limit;
+import io.foreshard.executor.publish.DeadLetters;
+import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.run.StartResult;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.SchemaSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  * Holds the requests that were received and are neither started nor refused yet. It belongs to the thread of the intake. Other threads deliver results through
  * a queue that never holds more than was received.
  */
-final class RequestQueue {
+public final class RequestQueue {
 
     private static final Duration AGAIN = Duration.ofMillis(150);
 
@@ -47,7 +48,9 @@ final class RequestQueue {
     /** An answer that Kafka has refused is sent again only later, because a missing right or topic does not appear immediately. */
     private static final Executor ANSWER_AGAIN = CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS);
 
-    private final RequestIntake.Parts parts;
+    private final RequestStarter starter;
+    private final MigrationReporter reporter;
+    private final DeadLetters deadLetters;
     private final RequestRules rules;
     private final TimeScale scale;
     private final String incarnation;
@@ -64,17 +67,22 @@ final class RequestQueue {
      * @param incarnation the name of this process in the records that it claims
      * @param ready whether requests may be judged yet
      */
-    RequestQueue(
+    public RequestQueue(
             ForeshardConfiguration configuration,
             String incarnation,
-            RequestIntake.Parts parts,
+            RequestStarter starter,
+            MigrationReporter reporter,
+            DeadLetters deadLetters,
+            SchemaSource schemas,
             BooleanSupplier ready) {
-        this.parts = parts;
+        this.starter = starter;
+        this.reporter = reporter;
+        this.deadLetters = deadLetters;
         this.ready = ready;
         this.scale = configuration.timeScale();
         this.rules = new RequestRules(configuration.toTopology(), configuration.controlGroup(), scale);
         this.incarnation = incarnation;
-        this.codec = RecordCodec.of(MigrationRequest.class, parts.schemas());
+        this.codec = RecordCodec.of(MigrationRequest.class, schemas);
     }
 
     /** Returns whether requests wait for a slot, for the end of a pause, or for another try. */
@@ -98,7 +106,7 @@ final class RequestQueue {
         decoded.ifDecodedOrElse(
                 request -> received(partition, record.offset(), request),
                 rejected -> settle(
-                        () -> parts.deadLetters().add(record, rejected.reason(), rejected.detail()),
+                        () -> deadLetters.add(record, rejected.reason(), rejected.detail()),
                         partition,
                         record.offset()));
     }
@@ -107,7 +115,7 @@ final class RequestQueue {
         Optional<Refusal> refusal = rules.refusalOfForm(request);
         if (refusal.isPresent()) {
             Refusal why = refusal.get();
-            settle(() -> parts.reporter().refused(request, why.cause().name(), why.detail()), partition, offset);
+            settle(() -> reporter.refused(request, why.cause().name(), why.detail()), partition, offset);
             return;
         }
         waiting.add(new IncomingRequest(
@@ -131,33 +139,25 @@ final class RequestQueue {
         Instant now = clock.instant();
         List<IncomingRequest> before = waiting;
         waiting = new ArrayList<>();
-        int free = parts.runner().free() - parts.customers().pending();
+        int free = starter.free();
         boolean judgeAll = !now.isBefore(judgedAt.plus(JUDGE_EVERY));
         judgedAt = judgeAll ? now : judgedAt;
         blocked = 0;
         for (IncomingRequest incoming : before) {
             boolean early = now.isBefore(incoming.notBefore());
-            boolean hasPlace = parts.runner().isFree(incoming.source(), incoming.target());
+            boolean hasPlace = starter.hasPlace(incoming);
             boolean hasTurn = !early && free > 0 && hasPlace;
             if (!early && (hasTurn || judgeAll) && refused(incoming, now)) {
                 continue;
             }
-            if (!hasTurn || parts.limits().isPaused(incoming.item(), incoming.source(), incoming.target())) {
-                waiting.add(early || hasTurn ? incoming : held(incoming));
+            if (!hasTurn || starter.isPaused(incoming)) {
+                waiting.add(early || hasTurn ? incoming : starter.held(incoming));
                 blocked += hasPlace ? 0 : 1;
             } else {
                 free--;
                 start(incoming, now);
             }
         }
-    }
-
-    private IncomingRequest held(IncomingRequest incoming) {
-        if (incoming.heldBy().isPresent()) {
-            return incoming;
-        }
-        parts.limits().held(Limit.MAX_MIGRATIONS);
-        return incoming.heldBy(Limit.MAX_MIGRATIONS);
     }
 
     /** Takes only the results that are there now, so that an answer that fails immediately cannot keep this loop running. */
@@ -168,10 +168,7 @@ final class RequestQueue {
     }
 
     private boolean refused(IncomingRequest incoming, Instant now) {
-        RequestRules.Facts facts = new RequestRules.Facts(
-                parts.policies().of(incoming.item()),
-                parts.limits()::isDraining,
-                partition -> parts.stores().status(partition).reachable());
+        RequestRules.Facts facts = starter.factsOf(incoming);
         Optional<Refusal> refusal = rules.refusal(incoming.request(), incoming.item(), facts, now);
         refusal.ifPresent(found -> refuse(incoming, found.cause().name(), found.detail()));
         return refusal.isPresent();
@@ -179,11 +176,7 @@ final class RequestQueue {
 
     private void start(IncomingRequest incoming, Instant now) {
         Consumer<StartResult> answer = result -> results.add(() -> started(incoming, result));
-        if (CustomerRequests.isForCustomer(incoming.request())) {
-            parts.customers().accept(incoming.request(), answer);
-        } else {
-            parts.runner().start(incoming.toRecord(incarnation, scale, now), incoming.heldBy(), answer);
-        }
+        starter.start(incoming, () -> incoming.toRecord(incarnation, scale, now), answer);
     }
 
     private void started(IncomingRequest incoming, StartResult result) {
@@ -201,10 +194,7 @@ final class RequestQueue {
     }
 
     private void refuse(IncomingRequest incoming, String cause, String detail) {
-        settle(
-                () -> parts.reporter().refused(incoming.request(), cause, detail),
-                incoming.partition(),
-                incoming.offset());
+        settle(() -> reporter.refused(incoming.request(), cause, detail), incoming.partition(), incoming.offset());
     }
 
     /** Sends an answer, and repeats it until it is in Kafka. Only then does the request's offset count as done. */

@@ -31,7 +31,9 @@ public final class FencePolicies {
     private final PartitionId partition;
     private final TableCustomers tables;
     private final AllowedHomes homes;
-    private final Sources sources;
+    private final Supplier<Optional<Set<OperatorPolicy>>> known;
+    private final Supplier<Optional<DefaultRule>> defaultRule;
+    private final Election election;
     private final Ticker ticker;
     private volatile Written written = Written.NOTHING;
     private long repeatAtNanos;
@@ -41,22 +43,21 @@ public final class FencePolicies {
         static final Written NOTHING = new Written(Set.of(), Set.of());
     }
 
-    /**
-     * Supplies what the executor knows.
-     *
-     * @param policies absent until they are known
-     */
-    public record Sources(
-            Supplier<Optional<Set<OperatorPolicy>>> policies,
-            Supplier<Optional<DefaultRule>> rule,
-            Election election) {}
-
+    /** @param known supplies nothing until the policies are known */
     public FencePolicies(
-            PartitionId partition, TableCustomers tables, AllowedHomes homes, Sources sources, Ticker ticker) {
+            PartitionId partition,
+            TableCustomers tables,
+            AllowedHomes homes,
+            Supplier<Optional<Set<OperatorPolicy>>> known,
+            Supplier<Optional<DefaultRule>> defaultRule,
+            Election election,
+            Ticker ticker) {
         this.partition = partition;
         this.tables = tables;
         this.homes = homes;
-        this.sources = sources;
+        this.known = known;
+        this.defaultRule = defaultRule;
+        this.election = election;
         this.ticker = ticker;
         this.repeatAtNanos = ticker.nanos();
     }
@@ -64,20 +65,17 @@ public final class FencePolicies {
     /** Its pause does not grow during an outage, because a partition that is back accepts rows immediately. */
     public Task task() {
         return Task.every("fence-policies-" + partition, INTERVAL, this::runRound)
-                .when(() -> sources.policies().get().isPresent())
+                .when(() -> known.get().isPresent())
                 .backingOff(Backoff.constant(INTERVAL))
                 .failureMeans("new customers of table groups may be created where a policy forbids it");
     }
 
     private void runRound() {
-        Set<String> groups = sources.rule()
+        Set<String> groups = defaultRule
                 .get()
                 .map(rule -> Set.copyOf(rule.tableGroups().keySet()))
                 .orElse(Set.of());
-        sources.policies()
-                .get()
-                .filter(policies -> isDue(policies, groups))
-                .ifPresent(policies -> write(policies, groups));
+        known.get().filter(policies -> isDue(policies, groups)).ifPresent(policies -> write(policies, groups));
     }
 
     Stream<PolicyFence> fencesWith(Set<OperatorPolicy> policies) {
@@ -89,8 +87,7 @@ public final class FencePolicies {
 
     private boolean isDue(Set<OperatorPolicy> policies, Set<String> groups) {
         return !written.equals(new Written(policies, groups))
-                || (ticker.nanos() - repeatAtNanos >= 0
-                        && sources.election().term().isPresent());
+                || (ticker.nanos() - repeatAtNanos >= 0 && election.term().isPresent());
     }
 
     private void write(Set<OperatorPolicy> policies, Set<String> groups) {

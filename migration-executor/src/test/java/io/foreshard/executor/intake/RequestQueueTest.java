@@ -33,8 +33,8 @@ class RequestQueueTest {
 
     /** Nothing else is there yet: whoever judged the request would fail. */
     @SuppressWarnings("NullAway")
-    private static RequestIntake.Parts nothingButSchemas() {
-        return new RequestIntake.Parts(null, null, null, null, null, null, null, SchemaSource.NONE);
+    private static RequestQueue withNothingButSchemas(ForeshardConfiguration configuration) {
+        return new RequestQueue(configuration, "executor-1.a", null, null, null, SchemaSource.NONE, () -> false);
     }
 
     @Test
@@ -50,7 +50,7 @@ class RequestQueueTest {
                         .set("partitions." + partition + ".host", "localhost")
                         .set("partitions." + partition + ".port", 6379));
         ForeshardConfiguration configuration = document.toConfiguration(Map.of());
-        RequestQueue queue = new RequestQueue(configuration, "executor-1.a", nothingButSchemas(), () -> false);
+        RequestQueue queue = withNothingButSchemas(configuration);
         queue.received(new ConsumerRecord<>(
                 "migration-requests",
                 0,

@@ -1,0 +1,171 @@
+package io.foreshard.executor;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
+import io.foreshard.executor.run.ControlPlane;
+import io.foreshard.partitions.etcd.CleanUpObstacles;
+import io.foreshard.partitions.etcd.ConfiguredEtcd;
+import io.foreshard.partitions.etcd.ControlKeys;
+import io.foreshard.partitions.etcd.ControlPlaneException;
+import io.foreshard.partitions.etcd.Election;
+import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.partitions.etcd.LockClaims;
+import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.partitions.etcd.MigrationRecords;
+import io.foreshard.partitions.etcd.OperatorControls;
+import io.foreshard.partitions.etcd.ParkedRecords;
+import io.foreshard.partitions.etcd.SessionLease;
+import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An executor's presence in etcd: its lease, its membership, and what it has last read of the rule, the controls and the other executors. Thread-safe. */
+final class EtcdSession {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdSession.class);
+    private static final Duration MAX_MARGIN = Duration.ofSeconds(2);
+    private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RULE_EVERY = Duration.ofSeconds(5);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    private final ExecutorIdentity self;
+    private final Resources resources;
+    private final EtcdClient client;
+    private final ControlPlane plane;
+
+    private volatile Optional<DefaultRule> rule = Optional.empty();
+    private volatile OperatorControls controls = OperatorControls.NONE;
+    private volatile Set<String> members = Set.of();
+
+    /** It does not wait for etcd. The lease is the caller's to close, because it has to end before what may take long. */
+    EtcdSession(ForeshardConfiguration configuration, ExecutorIdentity self, Resources resources) {
+        this.self = self;
+        this.resources = resources;
+        this.client = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), self.region())));
+        Duration ttl = Duration.ofSeconds(
+                Math.max(1, configuration.executor().leaseTimeToLive().toSeconds()));
+        Duration quarter = ttl.dividedBy(4);
+        SessionLease lease = new SessionLease(client, ttl, quarter.compareTo(MAX_MARGIN) < 0 ? quarter : MAX_MARGIN);
+        this.plane = new ControlPlane(
+                new MigrationRecords(client),
+                new ParkedRecords(client),
+                new LockClaims(client, lease, self.id()),
+                lease,
+                new ShardMap(client),
+                new CleanUpObstacles(client));
+    }
+
+    ExecutorIdentity self() {
+        return self;
+    }
+
+    EtcdClient client() {
+        return client;
+    }
+
+    ControlPlane plane() {
+        return plane;
+    }
+
+    /** Returns empty until etcd has answered. */
+    Optional<DefaultRule> rule() {
+        return rule;
+    }
+
+    OperatorControls controls() {
+        return controls;
+    }
+
+    boolean isEvacuating(PartitionId partition) {
+        return controls.evacuating().contains(partition);
+    }
+
+    /** Returns how many executors are alive, this one included. */
+    int executors() {
+        Set<String> known = members;
+        return known.size() + (known.contains(self.id()) ? 0 : 1);
+    }
+
+    Election election(String name) {
+        return new Election(client, plane.lease(), name, self.id());
+    }
+
+    /**
+     * Waits for the default rule and a lease, joins the executors, and follows what changes from then on.
+     *
+     * @param address of the HTTP API, for the list of members
+     */
+    void open(String address, Runnable onMembersChanged, Supervisor supervisor) throws InterruptedException {
+        rule = Optional.of(await("the default rule in etcd (foreshard init writes it)", plane.map()::rule));
+        await("a lease in etcd", () -> Optional.of(plane.lease().start()));
+        join(address, onMembersChanged);
+        resources.add(new ControlKeys(client).watch(changed -> controls = changed));
+        supervisor.start(Task.every("default-rule", RULE_EVERY, this::refreshRule)
+                .failureMeans("the default rule may be outdated"));
+    }
+
+    /** Locks are held by name, and two executors of one name would share them: the other one has to be gone. */
+    private void join(String address, Runnable onMembersChanged) throws InterruptedException {
+        Membership membership = resources.add(new Membership(client, present -> {
+            if (!present.equals(members)) {
+                members = present;
+                onMembersChanged.run();
+            }
+        }));
+        boolean listed = membership.awaitListing(LISTING_TIMEOUT);
+        LOG.debug("members listed: {}", listed);
+        boolean unused = await(
+                "the end of an executor of the same name, " + self.id()
+                        + " (if another one runs, give this one another --id)",
+                () -> isNameFree(membership) ? Optional.of(true) : Optional.empty());
+        membership.join(
+                plane.lease(),
+                new Membership.Member(self.id(), address, Instant.now().toEpochMilli()));
+    }
+
+    private boolean isNameFree(Membership membership) {
+        var known = membership.current();
+        return known.revision() > 0 && !known.inDoubt() && !known.values().containsKey(self.id());
+    }
+
+    private void refreshRule() {
+        plane.map().rule().ifPresent(found -> rule = Optional.of(found));
+    }
+
+    /**
+     * Tries until there is a value; logs the wait once, and its end.
+     *
+     * @param what for the message, e.g. {@code the default rule}
+     * @param attempt fails, or answers empty while there is none
+     */
+    private static <T> T await(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
+        LimitedLog outage = LimitedLog.oncePerOutage(LOG);
+        while (true) {
+            String obstacle = "not yet";
+            try {
+                Optional<T> value = attempt.get();
+                if (value.isPresent()) {
+                    if (outage.recovered()) {
+                        LOG.info("{}: available, continuing", what);
+                    }
+                    return value.get();
+                }
+            } catch (ControlPlaneException e) {
+                obstacle = String.valueOf(e.getMessage());
+            }
+            outage.warn("waiting for {}: {}", what, obstacle);
+            TimeUnit.NANOSECONDS.sleep(RETRY_PAUSE.toNanos());
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.foreshard.executor;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.Region;
+import io.foreshard.core.access.Staleness;
+import io.foreshard.executor.publish.ExecutorMetrics;
+import io.foreshard.executor.publish.MigrationEvents;
+import io.foreshard.executor.publish.MigrationReporter;
+import io.foreshard.executor.publish.Outbox;
+import io.foreshard.executor.run.Limits;
+import io.foreshard.executor.run.MigrationRunner;
+import io.foreshard.executor.run.OldCopySweeper;
+import io.foreshard.executor.run.Parking;
+import io.foreshard.executor.run.PolicyCompliance;
+import io.foreshard.executor.run.Recovery;
+import io.foreshard.executor.run.RunSettings;
+import io.foreshard.executor.run.Stores;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ClockWatch;
+import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.etcd.Membership;
+import io.foreshard.partitions.etcd.ProtocolLevel;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the migrations of one executor, takes over those of dead ones, and reports them. It exists whether or not the servers can be reached. Thread-safe. */
+final class MigrationEngine {
+
+    private static final Duration MAX_CONNECT = Duration.ofSeconds(3);
+    private static final Duration SOCKET_GRACE = Duration.ofSeconds(3);
+    private static final Duration CANCEL_EVERY = Duration.ofMillis(250);
+    private static final Duration COMPLY_EVERY = Duration.ofSeconds(1);
+
+    private final EtcdSession session;
+    private final Resources resources;
+    private final Supervisor supervisor;
+    private final ExecutorMetrics metrics = new ExecutorMetrics();
+    private final MigrationReporter reporter;
+    private final Stores stores;
+    private final Limits limits;
+    private final MigrationRunner runner;
+    private final OldCopySweeper sweeper;
+    private final ClockWatch clocks;
+
+    private volatile Optional<Recovery> recovery = Optional.empty();
+    private volatile @Nullable RunningTask recoveryTask;
+
+    /** @param resources gets all that has to be closed: the session's lease ends after the runner, but before what may take long */
+    MigrationEngine(
+            ForeshardConfiguration configuration,
+            EtcdSession session,
+            Outbox outbox,
+            Resources resources,
+            Supervisor supervisor) {
+        InstantSource clock = InstantSource.system();
+        ExecutorIdentity self = session.self();
+        this.session = session;
+        this.resources = resources;
+        this.supervisor = supervisor;
+        this.reporter = new MigrationReporter(
+                new MigrationEvents(self.id(), configuration.timeScale()), outbox, metrics, clock);
+        this.stores = resources.add(new Stores(openStores(configuration, self.region()), session::rule, clock));
+        stores.tasks().forEach(supervisor::start);
+        resources.add(session.plane().lease());
+        RunSettings settings = RunSettings.of(configuration, self.incarnation(), self.region());
+        this.limits = new Limits(settings, session::controls, session::executors);
+        this.runner =
+                resources.add(new MigrationRunner(settings, session.plane(), stores.byPartition(), limits, reporter));
+        this.sweeper = new OldCopySweeper(
+                session.plane(),
+                runner,
+                session.election(OldCopySweeper.ELECTION),
+                new OldCopySweeper.Partitions(settings.topology(), stores, session::isEvacuating),
+                supervisor.ticker());
+        this.clocks = new ClockWatch(
+                stores.byPartition().values(),
+                Staleness.clockSkew(configuration.sidecar().stalenessBound()),
+                clock,
+                (partition, ahead, agree) -> {});
+        metrics.watch(runner, sweeper);
+        metrics.watch(limits, stores.byPartition().keySet());
+        metrics.watch(stores);
+        metrics.watch(outbox);
+        metrics.watch(session::controls);
+        metrics.watch(clocks, stores.byPartition().keySet());
+    }
+
+    private static List<AsyncPartitionStore> openStores(ForeshardConfiguration configuration, Region region) {
+        Duration step = configuration.executor().stepTimeout();
+        Duration connect = step.compareTo(MAX_CONNECT) < 0 ? step : MAX_CONNECT;
+        var timeouts = new PartitionOptions.Timeouts(connect, step, step.plus(SOCKET_GRACE));
+        return configuration.partitions().values().stream()
+                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
+                .map(options -> PartitionStores.open(options.withTimeouts(timeouts)))
+                .toList();
+    }
+
+    /** Starts the background work that needs an open session. */
+    void start(BooleanSupplier knowsPolicies) {
+        supervisor.start(Task.every("cancellations", CANCEL_EVERY, runner::cancelAsAsked));
+        supervisor.start(Task.every("clock-watch", Stores.PROBE_EVERY, clocks::run));
+        var orphans = resources.add(
+                new Recovery(session.plane(), runner, session.self().id(), knowsPolicies, supervisor.ticker()));
+        recovery = Optional.of(orphans);
+        metrics.watch(orphans);
+        recoveryTask = supervisor.start(orphans.task());
+        supervisor.start(sweeper.task());
+    }
+
+    /** From now on, checks the running migrations against the policies, and parks their cooldowns. */
+    void complyWith(PolicyCompliance compliance) {
+        var parking = new Parking(
+                session.plane(), runner, () -> Membership.allSupport(session.client(), ProtocolLevel.CUSTOMER_MOVES));
+        Task.Round comply = () -> {
+            runner.comply(compliance);
+            parking.run();
+        };
+        supervisor.start(Task.every("policy-compliance", COMPLY_EVERY, comply)
+                .backingOff(Backoff.constant(COMPLY_EVERY))
+                .failureMeans("migrations are not parked or checked against the policies at present"));
+    }
+
+    /** An executor that has left may have left migrations behind. */
+    void onMembersChanged() {
+        recovery.ifPresent(Recovery::onMembersChanged);
+    }
+
+    void stopTakeovers() throws InterruptedException {
+        RunningTask recovering = recoveryTask;
+        if (recovering != null) {
+            recovering.stop(Duration.ZERO);
+        }
+        recovery.ifPresent(Recovery::close);
+    }
+
+    ExecutorMetrics metrics() {
+        return metrics;
+    }
+
+    MigrationReporter reporter() {
+        return reporter;
+    }
+
+    Stores stores() {
+        return stores;
+    }
+
+    Limits limits() {
+        return limits;
+    }
+
+    MigrationRunner runner() {
+        return runner;
+    }
+
+    OldCopySweeper sweeper() {
+        return sweeper;
+    }
+}

@@ -1,0 +1,77 @@
+package io.foreshard.executor.intake;
+
+import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.executor.customers.CustomerRequests;
+import io.foreshard.executor.run.Limit;
+import io.foreshard.executor.run.Limits;
+import io.foreshard.executor.run.MigrationRunner;
+import io.foreshard.executor.run.StartResult;
+import io.foreshard.executor.run.Stores;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Says whether this executor can start a request now, and starts it, for an item or for a whole customer. Thread-safe; nothing blocks. */
+public final class RequestStarter {
+
+    private final PoliciesInForce policies;
+    private final Stores stores;
+    private final Limits limits;
+    private final MigrationRunner runner;
+    private final CustomerRequests customers;
+
+    public RequestStarter(
+            PoliciesInForce policies,
+            Stores stores,
+            Limits limits,
+            MigrationRunner runner,
+            CustomerRequests customers) {
+        this.policies = policies;
+        this.stores = stores;
+        this.limits = limits;
+        this.runner = runner;
+        this.customers = customers;
+    }
+
+    /** Returns how many more requests may start. */
+    int free() {
+        return runner.free() - customers.pending();
+    }
+
+    /** Returns whether both partitions have room for another migration. */
+    boolean hasPlace(IncomingRequest incoming) {
+        return runner.isFree(incoming.source(), incoming.target());
+    }
+
+    boolean isPaused(IncomingRequest incoming) {
+        return limits.isPaused(incoming.item(), incoming.source(), incoming.target());
+    }
+
+    /** Marks a request as waiting for a slot, and counts that once. */
+    IncomingRequest held(IncomingRequest incoming) {
+        if (incoming.heldBy().isPresent()) {
+            return incoming;
+        }
+        limits.held(Limit.MAX_MIGRATIONS);
+        return incoming.heldBy(Limit.MAX_MIGRATIONS);
+    }
+
+    RequestRules.Facts factsOf(IncomingRequest incoming) {
+        return new RequestRules.Facts(
+                policies.of(incoming.item()),
+                limits::isDraining,
+                partition -> stores.status(partition).reachable());
+    }
+
+    /**
+     * @param record is asked only for the request of a single item
+     * @param answer is called once, on any thread
+     */
+    void start(IncomingRequest incoming, Supplier<MigrationRecord> record, Consumer<StartResult> answer) {
+        if (CustomerRequests.isForCustomer(incoming.request())) {
+            customers.accept(incoming.request(), answer);
+        } else {
+            runner.start(record.get(), incoming.heldBy(), answer);
+        }
+    }
+}
