@@ -2,6 +2,7 @@ package io.foreshard.sidecar;
 
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Build;
+import io.foreshard.sidecar.items.LocalCache;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.server.RespServer;
 import java.lang.management.ManagementFactory;
@@ -16,7 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The sections of INFO, with Redis's names where they mean the same. Thread-safe. */
-record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
+record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespServer listener) {
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
     private static final String COMMANDS = "Commandstats";
@@ -60,15 +61,14 @@ record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
                 "os:" + System.getProperty("os.name") + " " + System.getProperty("os.version"),
                 "arch_bits:64",
                 "process_id:" + ProcessHandle.current().pid(),
-                "tcp_port:" + plane.server().address().getPort(),
+                "tcp_port:" + listener.address().getPort(),
                 "uptime_in_seconds:" + seconds,
                 "uptime_in_days:" + seconds / 86_400,
                 "region:" + region);
     }
 
     private List<String> clients() {
-        RespServer server = plane.server();
-        return List.of("connected_clients:" + server.connections(), "maxclients:" + server.maximumConnections());
+        return List.of("connected_clients:" + listener.connections(), "maxclients:" + listener.maximumConnections());
     }
 
     private List<String> memory() {
@@ -77,16 +77,16 @@ record InfoText(Region region, SidecarMetrics metrics, DataPlane plane) {
                 "used_memory:" + (runtime.totalMemory() - runtime.freeMemory()),
                 "maxmemory:" + runtime.maxMemory(),
                 "maxmemory_policy:noeviction",
-                "local_cache_bytes:" + plane.local().bytes(),
-                "local_cache_items:" + plane.local().entries());
+                "local_cache_bytes:" + local.bytes(),
+                "local_cache_items:" + local.entries());
     }
 
     private List<String> stats() {
         long remote = metrics.reads(Tier.REMOTE_HOME);
         long all = Arrays.stream(Tier.values()).mapToLong(metrics::reads).sum();
         List<String> lines = new ArrayList<>();
-        lines.add("total_connections_received:" + plane.server().accepted());
-        lines.add("rejected_connections:" + plane.server().rejected());
+        lines.add("total_connections_received:" + listener.accepted());
+        lines.add("rejected_connections:" + listener.rejected());
         lines.add("nearby_reads:" + (all - remote));
         for (Tier tier : Tier.values()) {
             lines.add("reads_" + tier.name().toLowerCase(Locale.ROOT) + ":" + metrics.reads(tier));

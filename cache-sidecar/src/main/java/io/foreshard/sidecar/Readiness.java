@@ -17,7 +17,7 @@ record Readiness(
         ProbeResult health = ofTasks.require(keyRules.holds(), "the other sidecars use other key rules")
                 .expect(lease.isHeld(), "it has no lease in etcd, so what it has read there may be outdated")
                 .expect(policies.areKnown(), "the placement policies are not known");
-        for (PartitionId partition : plane.on().stores().keySet()) {
+        for (PartitionId partition : plane.homes().stores().keySet()) {
             health = health.expect(!plane.homes().isDown(partition), "partition '" + partition + "' does not answer")
                     .expect(streams.isCurrent(partition), "the change log of partition '" + partition + "' is late");
         }

@@ -1,6 +1,5 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.sidecar.policy.NearestHome;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,6 +15,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.PartitionChooser;
 import io.foreshard.core.prefetch.PrefetchSchedule;
@@ -58,7 +58,9 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
+import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.HomeMap;
+import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.NewCustomers;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.RegionalCache;
@@ -67,14 +69,17 @@ import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.policy.FirstHomes;
 import io.foreshard.sidecar.policy.LocalCustomers;
+import io.foreshard.sidecar.policy.NearestHome;
 import io.foreshard.sidecar.policy.PartitionStates;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.sidecar.policy.TableSignUps;
 import io.foreshard.sidecar.prefetch.HintIntake;
+import io.foreshard.sidecar.prefetch.PrefetchHomes;
 import io.foreshard.sidecar.prefetch.Prefetcher;
 import io.foreshard.sidecar.prefetch.RunRegions;
 import io.foreshard.sidecar.prefetch.SharedRequestPrefetch;
 import io.foreshard.sidecar.regional.RedisRegionalCache;
+import io.foreshard.sidecar.server.RespServer;
 import io.foreshard.sidecar.transport.EventLoops;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -150,6 +155,8 @@ final class SidecarProcess implements Service {
     private final SidecarMetrics metrics;
     private final EventLoops loops;
     private final DataPlane plane;
+    private final HomeCommands directory;
+    private final Listeners listeners;
     private final KeyRuleAgreement keyRules;
     private final Readiness readiness;
     private volatile boolean ready;
@@ -200,6 +207,9 @@ final class SidecarProcess implements Service {
         RegionalCache regional = regional(watermarks);
         Shadows shadows = resources.add(new Shadows(localStores, homes, policies::allows, metrics.registry()));
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
+        directory = directory(homes, policies);
+        listeners = resources.add(
+                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         SharedRequestPrefetch onRequest =
                 new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
         messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written));
@@ -209,9 +219,9 @@ final class SidecarProcess implements Service {
         prefetch(policies, homes, shadows, onRequest);
         publishChanges(map.rule().orElseThrow(), lease);
         supervisor.start(
-                Task.every("secrets", SECRETS_EVERY, plane::refreshSecrets).after(SECRETS_EVERY));
+                Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
         readiness = new Readiness(keyRules, lease, policies, plane, watch(watermarks));
-        LOG.info("sidecar of {} listens on {}", region, plane.server().address());
+        LOG.info("sidecar of {} listens on {}", region, listeners.server().address());
         ready = true;
     }
 
@@ -270,7 +280,6 @@ final class SidecarProcess implements Service {
             throw new IllegalArgumentException(
                     "sidecar.users is set: log in at sidecars.*.forwardingPort, or use FORESHARD.HOME");
         }
-        HomeCommands directory = plane().directory();
         ItemId spelled = itemOf(key, configuration.tables().keySet());
         Map<String, Object> home = directory
                 .locate(directory.itemOf(0, spelled.key().getBytes(UTF_8)), 0)
@@ -296,30 +305,27 @@ final class SidecarProcess implements Service {
 
     private DataPlane dataPlane(
             Watermarks watermarks, HomeMap homes, RegionalCache regional, Shadows shadows, RegionPolicies policies) {
-        return resources.add(DataPlane.start(
-                configuration.sidecar(),
-                own,
-                new DataPlane.Foundations(
-                        localStores.keySet(),
-                        stores,
-                        firstHomes().restrictedBy(policies),
-                        newCustomers(policies),
-                        addresses,
-                        configuration.tables().keySet(),
-                        keyRules::holds,
-                        spellings()::of,
-                        signUps(policies, homes),
-                        connectionsPerHome(),
-                        homes,
-                        watermarks,
-                        regional,
-                        shadows,
-                        policies::allows,
-                        metrics,
-                        sections -> new InfoText(region, metrics, plane()).of(sections),
-                        loops,
-                        timer,
-                        clock)));
+        SidecarSettings settings = configuration.sidecar();
+        var asking = Homes.Settings.of(
+                settings,
+                localStores.keySet(),
+                connectionsPerHome(),
+                firstHomes().restrictedBy(policies),
+                newCustomers(policies));
+        Homes all = new Homes(stores, homes, asking, watermarks, timer, clock);
+        return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
+    }
+
+    private HomeCommands directory(HomeMap homes, RegionPolicies policies) {
+        KeyRules rules = new KeyRules(configuration.sidecar().keyRules());
+        KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds);
+        HomeCommands.Report report = (key, write, home, micros) ->
+                metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
+        return new HomeCommands(keys, homes, addresses, spellings()::of, signUps(policies, homes), report);
+    }
+
+    private String info(List<String> sections) {
+        return new InfoText(region, metrics, plane.local(), server()).of(sections);
     }
 
     private TableSignUps signUps(RegionPolicies policies, HomeMap homes) {
@@ -353,8 +359,17 @@ final class SidecarProcess implements Service {
         if (configuration.shardMap().firstHome() == ShardMapConfiguration.FirstHome.HASH) {
             return NewCustomers.BY_RULE;
         }
-        var nearest = new NearestHome(region, chooser(), policies, partition -> ready && plane().homes().isDown(partition));
-return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(etcd, stores), configuration.sidecar().requestTimeout(), metrics.registry()));
+        var nearest = new NearestHome(
+                region,
+                chooser(),
+                policies,
+                partition -> ready && plane().homes().isDown(partition));
+        return resources.add(new LocalCustomers(
+                nearest,
+                map,
+                new CustomerAssignments(etcd, stores),
+                configuration.sidecar().requestTimeout(),
+                metrics.registry()));
     }
 
     private PartitionChooser chooser() {
@@ -370,7 +385,7 @@ return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(et
 
     private void followPolicies(RegionPolicies policies, SessionLease lease) {
         var self = new PolicyReceipts.Signer(
-                name(), ListeningAddress.onThisHost(plane.server().address()));
+                name(), ListeningAddress.onThisHost(listeners.server().address()));
         var topic = new PolicyTopic(configuration.kafka(), region);
         resources
                 .add(new PolicyFollower(etcd, lease, topic, self, policies::apply))
@@ -439,16 +454,11 @@ return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(et
         HintIntake intake = new HintIntake(region, configuration.timeScale(), schedule, clock, metrics.registry());
         RunRegions runs = new RunRegions(region);
         Prefetcher prefetcher = resources.add(new Prefetcher(
-                new Prefetcher.Surroundings(
-                        topology,
-                        intake,
-                        homes,
-                        plane.homes(),
-                        plane.reads(),
-                        shadows,
-                        runs,
-                        onRequest,
-                        policies::allowsPrefetch),
+                intake,
+                onRequest,
+                runs,
+                new PrefetchHomes(topology, homes, plane.homes(), shadows, policies::allowsPrefetch),
+                plane.reads(),
                 metrics.registry(),
                 clock));
         metrics.listen(prefetcher::accessed);
@@ -464,6 +474,10 @@ return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(et
         return plane;
     }
 
+    RespServer server() {
+        return listeners.server();
+    }
+
     SidecarMetrics metrics() {
         return metrics;
     }
@@ -472,10 +486,10 @@ return resources.add(new LocalCustomers(nearest, map, new CustomerAssignments(et
     @Override
     public void drain() throws InterruptedException {
         ready = false;
-        plane.finish();
+        listeners.finish();
         long longest = configuration.sidecar().requestTimeout().toNanos();
         long until = System.nanoTime() + Math.min(longest, MAX_DRAIN.toNanos());
-        while (plane.connections() > 0 && System.nanoTime() < until) {
+        while (listeners.connections() > 0 && System.nanoTime() < until) {
             TimeUnit.MILLISECONDS.sleep(20);
         }
     }

@@ -50,17 +50,17 @@ class AccessControlIT {
         try (RawConnection bob = new RawConnection(sidecar.port())) {
             assertEquals("+OK\r\n", bob.call("AUTH", "bob", "first"));
             Files.writeString(folder.resolve("bob"), "second\n");
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertEquals("+OK\r\n", bob.call("AUTH", "bob", "second"));
             assertTrue(bob.call("AUTH", "bob", "first").startsWith("-WRONGPASS"));
 
             Files.delete(folder.resolve("bob"));
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             for (String password : List.of("first", "second", "")) {
                 assertTrue(bob.call("AUTH", "bob", password).startsWith("-WRONGPASS"), password);
             }
             Files.writeString(folder.resolve("bob"), "third");
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertEquals("+OK\r\n", bob.call("AUTH", "bob", "third"));
         }
     }

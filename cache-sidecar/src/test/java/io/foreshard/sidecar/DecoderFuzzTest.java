@@ -129,7 +129,7 @@ class DecoderFuzzTest {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, !watched);
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.config().setAllocator(allocator);
-        sidecar.plane.server().serve(channel);
+        sidecar.listeners.server().serve(channel);
         int at = 0;
         while (at < input.length() && channel.isOpen()) {
             int end = Math.min(input.length(), at + 1 + random.nextInt(most));

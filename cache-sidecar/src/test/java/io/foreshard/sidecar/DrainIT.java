@@ -46,7 +46,7 @@ class DrainIT {
             lastReplies.add(clients.submit(() -> lastReply(connection)));
         }
         TimeUnit.MILLISECONDS.sleep(300);
-        sidecar.plane.server().finish();
+        sidecar.listeners.server().finish();
         for (int i = 0; i < CLIENTS; i++) {
             assertEquals(
                     lastReplies.get(i).get(20, TimeUnit.SECONDS), ":" + stored("c" + i + ":x") + "\r\n", "client " + i);
@@ -89,7 +89,7 @@ class DrainIT {
         try (RawConnection idle = new RawConnection(sidecar.port())) {
             assertEquals("+PONG\r\n", idle.call("PING"));
             int port = sidecar.port();
-            sidecar.plane.server().finish();
+            sidecar.listeners.server().finish();
             assertTrue(idle.isClosedByServer());
             assertThrows(IOException.class, () -> new RawConnection(port).close());
         }

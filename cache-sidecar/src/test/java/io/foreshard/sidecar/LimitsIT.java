@@ -99,7 +99,7 @@ class LimitsIT {
             send(deaf, "*2\r\n$3\r\nGET\r\n$7\r\nc:large\r\n".repeat(2000));
             Await.atMost(Duration.ofSeconds(10)).everyMillis(20).until("the end of the deaf connection", () -> {
                 assertEquals(PONG, other.call("PING"));
-                return sidecar.plane.server().connections() <= 1;
+                return sidecar.listeners.server().connections() <= 1;
             });
         }
     }
@@ -143,7 +143,7 @@ class LimitsIT {
         try (RawConnection more = connect()) {
             assertEquals("-ERR max number of clients reached\r\n", more.reply());
         }
-        assertEquals(1, sidecar.plane.server().rejected());
+        assertEquals(1, sidecar.listeners.server().rejected());
         for (RawConnection connection : all) {
             connection.close();
         }

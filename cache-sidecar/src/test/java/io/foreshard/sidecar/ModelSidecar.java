@@ -1,14 +1,19 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.sidecar.command.HomeCommands;
+import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.HomeMap;
+import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.NewCustomers;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
@@ -63,6 +68,7 @@ final class ModelSidecar implements AutoCloseable {
     final AtomicBoolean acceptsKeys = new AtomicBoolean(true);
 
     final DataPlane plane;
+    final Listeners listeners;
     private final EventLoops loops = new EventLoops(2);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
@@ -100,30 +106,23 @@ final class ModelSidecar implements AutoCloseable {
                 return locate(item);
             }
         };
-        plane = DataPlane.start(
-                configuration.sidecar(),
+        SidecarSettings settings = configuration.sidecar();
+        var asking = Homes.Settings.of(settings, Set.of(EU_1), 8, StoreWrites::direct, NewCustomers.BY_RULE);
+        Homes homes = new Homes(distant(distanceMillis), map, asking, Watermarks.none(), timer, clock);
+        Shadows shadows = new Shadows(Map.of(), map, key -> true, new SimpleMeterRegistry());
+        plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
+        KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), Set.of(), acceptsKeys::get);
+        HomeCommands directory = new HomeCommands(
+                keys, map, Map.of(), CompletableFuture::completedFuture, map::locate, (key, write, home, micros) -> {});
+        listeners = new Listeners(
+                settings,
                 configuration.sidecar(EU).orElseThrow(),
-                new DataPlane.Foundations(
-                        Set.of(EU_1),
-                        distant(distanceMillis),
-                        StoreWrites::direct,
-                        NewCustomers.BY_RULE,
-                        Map.of(),
-                        Set.of(),
-                        acceptsKeys::get,
-                        CompletableFuture::completedFuture,
-                        map::locate,
-                        8,
-                        map,
-                        Watermarks.none(),
-                        RegionalCache.NONE,
-                        new Shadows(Map.of(), map, key -> true, new SimpleMeterRegistry()),
-                        key -> true,
-                        RequestLog.NONE,
-                        sections -> "# Server\r\nredis_version:7.0.15\r\n",
-                        loops,
-                        timer,
-                        clock));
+                plane,
+                directory,
+                sections -> "# Server\r\nredis_version:7.0.15\r\n",
+                RequestLog.NONE,
+                loops,
+                clock);
     }
 
     /** Another sidecar on the same stores, whose clock differs from theirs. */
@@ -168,11 +167,12 @@ final class ModelSidecar implements AutoCloseable {
     }
 
     int port() {
-        return plane.server().address().getPort();
+        return listeners.server().address().getPort();
     }
 
     @Override
     public void close() {
+        listeners.close();
         plane.close();
         loops.close();
         timer.shutdownNow();

@@ -22,6 +22,7 @@ import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.prefetch.HintIntake;
+import io.foreshard.sidecar.prefetch.PrefetchHomes;
 import io.foreshard.sidecar.prefetch.Prefetcher;
 import io.foreshard.sidecar.prefetch.RunRegions;
 import io.foreshard.sidecar.prefetch.SharedRequestPrefetch;
@@ -63,16 +64,16 @@ class PrefetchingTest {
 
     private Prefetcher prefetcher(Predicate<ItemId> allowed) {
         Prefetcher made = new Prefetcher(
-                new Prefetcher.Surroundings(
+                intake,
+                onRequest,
+                runs,
+                new PrefetchHomes(
                         sidecar.topology,
-                        intake,
                         sidecar.map,
                         sidecar.plane.homes(),
-                        sidecar.plane.reads(),
                         new Shadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry()),
-                        runs,
-                        onRequest,
                         allowed),
+                sidecar.plane.reads(),
                 registry,
                 ModelSidecar.CLOCK);
         sidecar.plane.reads().listen(made);

@@ -44,7 +44,7 @@ class RedisClientsIT {
                         .toConfiguration(Map.of()),
                 SidecarWorld.EU,
                 InstantSource.system());
-        port = sidecar.plane().server().address().getPort();
+        port = sidecar.server().address().getPort();
         try (RawConnection connection = new RawConnection(port)) {
             SidecarWorld.await(
                     "the first write",

@@ -240,7 +240,7 @@ final class SidecarWorld implements AutoCloseable {
     }
 
     static RawConnection connect(SidecarProcess to) throws IOException {
-        return new RawConnection(to.plane().server().address().getPort());
+        return new RawConnection(to.server().address().getPort());
     }
 
     /** A condition of the world. */

@@ -115,13 +115,13 @@ class TlsIT {
         try (ModelSidecar sidecar = start(files(Optional.of(client), true))) {
             assertEquals("+PONG\r\n", ping(sidecar, first, Optional.of(client)));
             Files.delete(folder.resolve("clients.pem"));
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertThrows(IOException.class, () -> ping(sidecar, first, Optional.of(client)));
             assertThrows(IOException.class, () -> ping(sidecar, first, Optional.empty()));
 
             Files.writeString(folder.resolve("server.pem"), second.certificatePem());
             Files.writeString(folder.resolve("clients.pem"), second.certificatePem());
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertEquals("+PONG\r\n", ping(sidecar, first, Optional.of(second)));
             assertThrows(IOException.class, () -> ping(sidecar, first, Optional.of(client)));
         }
@@ -133,10 +133,10 @@ class TlsIT {
         try (ModelSidecar sidecar = start(files(Optional.empty(), false))) {
             assertEquals("+PONG\r\n", ping(sidecar, first, Optional.empty()));
             Files.writeString(folder.resolve("server.pem"), second.certificatePem());
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertEquals("+PONG\r\n", ping(sidecar, first, Optional.empty()));
             install(second);
-            sidecar.plane.server().refreshSecrets();
+            sidecar.listeners.server().refreshSecrets();
             assertEquals("+PONG\r\n", ping(sidecar, second, Optional.empty()));
             assertThrows(SSLException.class, () -> ping(sidecar, first, Optional.empty()));
         }

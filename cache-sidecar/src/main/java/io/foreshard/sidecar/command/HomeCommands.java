@@ -77,6 +77,10 @@ public final class HomeCommands {
         this.report = report;
     }
 
+    public KeySpace keys() {
+        return keys;
+    }
+
     /**
      * An item's home and its address, by name.
      *

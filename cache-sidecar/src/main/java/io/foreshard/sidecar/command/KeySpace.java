@@ -26,6 +26,10 @@ public final class KeySpace {
         this.agreed = agreed;
     }
 
+    public Set<String> tableGroups() {
+        return tableGroups;
+    }
+
     Key key(int database, byte[] name) throws CommandException {
         requireAgreement();
         if (name.length > KeyRules.MAX_KEY_BYTES) {

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
@@ -11,8 +12,10 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.etcd.Erasures;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ public final class Homes implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Homes.class);
 
+    private final Map<PartitionId, ? extends PartitionStore> stores;
     private final HomeMap map;
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
     private final Settings settings;
@@ -59,6 +63,23 @@ public final class Homes implements AutoCloseable {
             StoreWrites writes,
             NewCustomers newCustomers) {
 
+        private static final int MAX_QUEUED = 10_000;
+        private static final Duration FIRST_RETRY = Duration.ofMillis(2);
+        private static final Duration MAX_RETRY_PAUSE = Duration.ofMillis(50);
+
+        /** @param connections to each partition; half of them read, and half write */
+        public static Settings of(
+                SidecarSettings settings,
+                Set<PartitionId> nearby,
+                int connections,
+                StoreWrites writes,
+                NewCustomers newCustomers) {
+            Routing routing =
+                    new Routing(settings.freezeWaitBound(), settings.requestTimeout(), FIRST_RETRY, MAX_RETRY_PAUSE);
+            int half = Math.max(1, connections / 2);
+            return new Settings(nearby, routing, half, half, MAX_QUEUED, writes, newCustomers);
+        }
+
         /** New customers stay where the default rule says. */
         public Settings(
                 Set<PartitionId> nearby, Routing routing, int readers, int writers, int maxQueued, StoreWrites writes) {
@@ -74,6 +95,7 @@ public final class Homes implements AutoCloseable {
             Watermarks watermarks,
             ScheduledExecutorService timer,
             InstantSource clock) {
+        this.stores = stores;
         this.map = map;
         this.settings = settings;
         this.routing = settings.routing();
@@ -81,6 +103,10 @@ public final class Homes implements AutoCloseable {
         this.timer = timer;
         this.clock = clock;
         stores.forEach((id, store) -> connections.put(id, new HomeConnection(store, settings, this)));
+    }
+
+    public Map<PartitionId, PartitionStore> stores() {
+        return Collections.unmodifiableMap(stores);
     }
 
     /** Strict reads, those of one home in one round trip, those of several in parallel. In the order of the keys. */

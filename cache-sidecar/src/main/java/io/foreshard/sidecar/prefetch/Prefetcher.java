@@ -4,18 +4,14 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.sidecar.items.HomeMap;
-import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.ReadPath;
-import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
@@ -37,7 +33,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +52,11 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private static final int MAX_OUTCOMES = 20_000;
     private static final int MAX_MISSES_IN_WORK = 1_000;
 
-    private final Surroundings around;
+    private final HintIntake intake;
+    private final SharedRequestPrefetch onRequest;
+    private final RunRegions runs;
+    private final PrefetchHomes homes;
+    private final ReadPath reads;
     private final PrefetchMetrics metrics;
     private final InstantSource clock;
     private final ScheduledExecutorService own = DaemonThreads.timer(1, DaemonThreads.named("prefetch"));
@@ -74,24 +73,19 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private record Fetch(ReadPath.Wanted wanted, RequestPrefetch.Candidate candidate) {}
 
-    /**
-     * What it uses.
-     *
-     * @param allowed whether policies and the control group allow to prefetch an item
-     */
-    public record Surroundings(
-            Topology topology,
+    public Prefetcher(
             HintIntake intake,
-            HomeMap map,
-            Homes homes,
-            ReadPath reads,
-            Shadows shadows,
-            RunRegions runs,
             SharedRequestPrefetch onRequest,
-            Predicate<ItemId> allowed) {}
-
-    public Prefetcher(Surroundings around, MeterRegistry registry, InstantSource clock) {
-        this.around = around;
+            RunRegions runs,
+            PrefetchHomes homes,
+            ReadPath reads,
+            MeterRegistry registry,
+            InstantSource clock) {
+        this.intake = intake;
+        this.onRequest = onRequest;
+        this.runs = runs;
+        this.homes = homes;
+        this.reads = reads;
         this.metrics = new PrefetchMetrics(registry);
         this.clock = clock;
         var unused =
@@ -165,12 +159,12 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private void lookAhead(List<Key> used) {
         long now = clock.millis();
         Map<ItemId, List<RequestPrefetch.Candidate>> next = new LinkedHashMap<>();
-        used.forEach(key -> next.put(key.item(), around.onRequest().used(key.item(), now)));
+        used.forEach(key -> next.put(key.item(), onRequest.used(key.item(), now)));
         next.forEach((item, all) -> {
             List<RequestPrefetch.Candidate> candidates = all.stream()
                     .filter(candidate -> !next.containsKey(candidate.item()))
                     .toList();
-            if (!candidates.isEmpty() && around.allowed().test(item)) {
+            if (!candidates.isEmpty() && homes.allows(item)) {
                 ifFar(item, home -> consider(candidates, now));
             }
         });
@@ -178,8 +172,8 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     /** Continues on its own thread if the item's home is in another region. One that cannot be located now is given up. */
     private void ifFar(ItemId item, Consumer<Home> then) {
-        var unused = around.map().locate(item).thenAccept(home -> {
-            if (around.homes().tierOf(home.partition()) != Tier.LOCAL_HOME) {
+        var unused = homes.locate(item).thenAccept(home -> {
+            if (homes.isFar(home)) {
                 onOwnThread(() -> then.accept(home));
             }
         });
@@ -189,15 +183,15 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private void consider(List<RequestPrefetch.Candidate> candidates, long now) {
         Map<RequestPrefetch.Candidate, CompletableFuture<Home>> located = new LinkedHashMap<>();
         for (RequestPrefetch.Candidate candidate : candidates) {
-            boolean missing = around.reads().cached(Key.of(candidate.item()), now) == null;
-            if (missing && around.allowed().test(candidate.item())) {
-                located.put(candidate, around.map().locate(candidate.item()));
+            boolean missing = reads.cached(Key.of(candidate.item()), now) == null;
+            if (missing && homes.allows(candidate.item())) {
+                located.put(candidate, homes.locate(candidate.item()));
             }
         }
         var unused = CompletableFuture.allOf(located.values().toArray(new CompletableFuture<?>[0]))
                 .whenComplete((done, failure) -> onOwnThread(() -> located.forEach((candidate, home) -> {
                     if (!home.isCompletedExceptionally()) {
-                        weigh(candidate, home.join(), around.reads().retainedUntilMillis(clock.millis()));
+                        weigh(candidate, home.join(), reads.retainedUntilMillis(clock.millis()));
                     }
                 })));
     }
@@ -207,11 +201,10 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         Key key = Key.of(candidate.item());
         RequestPrefetch.Candidate trusted = candidate.trusted(ledger.trust(candidate.hinted()));
         boolean worthIt = !ledger.isPlanned(key)
-                && around.topology()
-                        .regionOf(home.partition())
-                        .filter(far -> around.onRequest().isWorthIt(trusted, far, clock.millis()))
+                && homes.regionOf(home.partition())
+                        .filter(far -> onRequest.isWorthIt(trusted, far, clock.millis()))
                         .isPresent();
-        if (worthIt && around.shadows().of(key).isEmpty()) {
+        if (worthIt && !homes.hasShadow(key)) {
             ledger.plan(key, keepUntilMillis, candidate);
             enqueue(new Fetch(new ReadPath.Wanted(key, keepUntilMillis), candidate), home.partition());
         }
@@ -220,10 +213,8 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private void tick() {
         long now = clock.millis();
         countOutcomes();
-        for (PrefetchSchedule.Planned hint : around.intake().due(now)) {
-            ifFar(
-                    hint.item(),
-                    home -> weigh(around.onRequest().hinted(hint, clock.millis()), home, hint.expiresAtMillis()));
+        for (PrefetchSchedule.Planned hint : intake.due(now)) {
+            ifFar(hint.item(), home -> weigh(onRequest.hinted(hint, clock.millis()), home, hint.expiresAtMillis()));
         }
         waiting.keySet().forEach(home -> dispatch(home, now));
         if (now - expiredAtMillis >= EXPIRE_MILLIS) {
@@ -246,10 +237,10 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     }
 
     private void requested(Key key) {
-        around.reads().requested(key); // also if the ledger has forgotten it: else every hit would be a first one
+        reads.requested(key); // also if the ledger has forgotten it: else every hit would be a first one
         if (ledger.access(key)) {
             lookAhead(List.of(key));
-            if (around.runs().begins(key)) {
+            if (runs.begins(key)) {
                 metrics.firstAccessHits.increment();
             }
         }
@@ -272,7 +263,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         if (queue.isEmpty() || busy.contains(home)) {
             return;
         }
-        if (around.homes().depth(home) > 0) {
+        if (homes.isBusy(home)) {
             yieldTo(home);
             return;
         }
@@ -280,7 +271,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         while (batch.size() < BATCH && !queue.isEmpty()) {
             Fetch next = queue.remove();
             if (next.wanted().keepUntilMillis() > nowMillis
-                    && around.allowed().test(next.wanted().key().item())) {
+                    && homes.allows(next.wanted().key().item())) {
                 batch.add(next);
             } else {
                 ledger.forget(next.wanted().key());
@@ -304,15 +295,14 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     }
 
     private void fetch(PartitionId home, List<Fetch> batch) {
-        List<Lookup> results =
-                around.reads().prefetch(batch.stream().map(Fetch::wanted).toList());
+        List<Lookup> results = reads.prefetch(batch.stream().map(Fetch::wanted).toList());
         var unused = CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
                 .whenComplete((done, failure) -> onOwnThread(() -> fetched(home, batch, results)));
     }
 
     private void fetched(PartitionId home, List<Fetch> batch, List<Lookup> results) {
         busy.remove(home);
-        Optional<Region> region = around.topology().regionOf(home);
+        Optional<Region> region = homes.regionOf(home);
         for (int i = 0; i < batch.size(); i++) {
             Key key = batch.get(i).wanted().key();
             Lookup result = results.get(i);
@@ -323,7 +313,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             ledger.fetch(key);
             long bytes = result.join().copy().size();
             RequestPrefetch.Candidate candidate = batch.get(i).candidate();
-            region.ifPresent(far -> around.onRequest().fetched(candidate, far, bytes));
+            region.ifPresent(far -> onRequest.fetched(candidate, far, bytes));
         }
         dispatch(home, clock.millis());
     }
