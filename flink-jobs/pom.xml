@@ -13,6 +13,7 @@
   <description>Flink jobs: AccessPatternAnalyzer and MigrationPlanner</description>
 
   <dependencies>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>

@@ -43,7 +43,7 @@ class LayeringTest {
     @ParameterizedTest
     @CsvSource({
         "runtime, ''",
-        "schemas, runtime",
+        "schemas, ''",
         "core, ''",
         "servers, ''",
         "configuration, core schemas",

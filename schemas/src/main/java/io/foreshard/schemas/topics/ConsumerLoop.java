@@ -1,8 +1,7 @@
 package io.foreshard.schemas.topics;
 
-import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
+import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,12 +27,16 @@ public final class ConsumerLoop implements Runnable {
     /** After a fault of ours, which another consumer will hardly mend. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
-    private static final Backoff AFTER_FAULTS = Backoff.doubling(Duration.ofSeconds(1), MAX_PAUSE);
+    private static final IntervalFunction MILLIS_AFTER_FAULTS =
+            IntervalFunction.ofExponentialBackoff(Duration.ofSeconds(1), 2, MAX_PAUSE);
+
+    /** More faults in a row do not lengthen the pause. */
+    private static final int MAX_FAULTS = 6;
 
     private final Settings settings;
     private final Work work;
     private volatile boolean stopped;
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
+    private final Outage outage = new Outage();
     /** Faults of ours, each soon after the one before. */
     private int faults;
 
@@ -78,7 +81,7 @@ public final class ConsumerLoop implements Runnable {
 
     /** Records that Kafka was reached, so that the next failure is logged again. Returns whether this ends a failure that was logged. */
     public boolean markConnected() {
-        return outages.recovered();
+        return outage.ends();
     }
 
     /** @deprecated Use {@link #markConnected}. */
@@ -100,7 +103,9 @@ public final class ConsumerLoop implements Runnable {
             } catch (InterruptException | WakeupException e) {
                 Thread.currentThread().interrupt();
             } catch (KafkaException | SchemaUnavailableException e) {
-                outages.warn("{}: {}; retrying", settings.trouble(), MissingRight.explain(e, "Read"));
+                if (outage.begins()) {
+                    LOG.warn("{}: {}; retrying", settings.trouble(), MissingRight.explain(e, "Read"));
+                }
             } catch (RuntimeException e) {
                 pause = pauseAfterFault();
                 LOG.error("{}; restarting in {} ms", settings.trouble(), pause.toMillis(), e);
@@ -130,9 +135,9 @@ public final class ConsumerLoop implements Runnable {
     private Duration pauseAfterFault() {
         long now = System.nanoTime();
         boolean inARow = faults > 0 && now - lastFaultNanos < 2 * MAX_PAUSE.toNanos();
-        faults = inARow ? faults + 1 : 1;
+        faults = inARow ? Math.min(faults + 1, MAX_FAULTS) : 1;
         lastFaultNanos = now;
-        return AFTER_FAULTS.after(faults);
+        return Duration.ofMillis(MILLIS_AFTER_FAULTS.apply(faults));
     }
 
     private void rest(Duration pause) {

@@ -1,7 +1,5 @@
 package io.foreshard.schemas.topics;
 
-import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.SchemaPublisher;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
@@ -63,7 +61,9 @@ public final class ReliableProducer implements AutoCloseable {
         this.topics = Stream.concat(Stream.of(schemas), written.stream()).toList();
         this.obstacle = "no answer yet from Kafka at " + this.properties.get(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG);
         @Nullable Producer<byte[], byte[]> first = createFirst();
-        this.opening = DaemonThreads.start("kafka-producer", () -> open(first));
+        this.opening = new Thread(() -> open(first), "kafka-producer");
+        opening.setDaemon(true);
+        opening.start();
     }
 
     private Producer<byte[], byte[]> create() {
@@ -84,7 +84,7 @@ public final class ReliableProducer implements AutoCloseable {
     }
 
     private void open(@Nullable Producer<byte[], byte[]> first) {
-        LimitedLog outage = LimitedLog.oncePerOutage(LOG);
+        Outage outage = new Outage();
         @Nullable Producer<byte[], byte[]> client = first;
         while (client == null || !hasAnnounced(client, outage)) {
             if (client != null) {
@@ -97,7 +97,7 @@ public final class ReliableProducer implements AutoCloseable {
             }
             client = createAgain(outage);
         }
-        if (outage.recovered()) {
+        if (outage.ends()) {
             LOG.info("Kafka takes records");
         }
         if (!open.complete(client)) {
@@ -106,7 +106,7 @@ public final class ReliableProducer implements AutoCloseable {
     }
 
     /** Fails while no broker's name can be resolved. */
-    private @Nullable Producer<byte[], byte[]> createAgain(LimitedLog outage) {
+    private @Nullable Producer<byte[], byte[]> createAgain(Outage outage) {
         try {
             return create();
         } catch (KafkaException e) {
@@ -115,7 +115,7 @@ public final class ReliableProducer implements AutoCloseable {
         }
     }
 
-    private boolean hasAnnounced(Producer<byte[], byte[]> client, LimitedLog outage) {
+    private boolean hasAnnounced(Producer<byte[], byte[]> client, Outage outage) {
         String brokers = String.valueOf(properties.get(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG));
         try {
             TopicChecks.requireExisting(properties, topics, ATTEMPT);
@@ -127,9 +127,11 @@ public final class ReliableProducer implements AutoCloseable {
         }
     }
 
-    private void failed(RuntimeException why, LimitedLog outage) {
+    private void failed(RuntimeException why, Outage outage) {
         obstacle = MissingRight.explain(why, "Write");
-        outage.warn("nothing is written to Kafka yet: {}; retrying", obstacle);
+        if (outage.begins()) {
+            LOG.warn("nothing is written to Kafka yet: {}; retrying", obstacle);
+        }
     }
 
     /** Waits until records are taken; whether they are. */

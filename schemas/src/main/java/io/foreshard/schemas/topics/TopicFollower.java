@@ -2,7 +2,6 @@ package io.foreshard.schemas.topics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.time.Duration;
@@ -10,6 +9,8 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class TopicFollower<T extends SpecificRecord> implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicFollower.class);
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
     /** As a look-back: from the beginning of the topic. */
     public static final Duration FROM_THE_BEGINNING = Duration.ofDays(365_000);
 
@@ -179,7 +181,15 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
                 "record {} of topic '{}' with key '{}' has no effect: {}",
                 from.offset(),
                 subject.topic(),
-                VisibleText.of(key),
-                VisibleText.of(reason));
+                visible(key),
+                visible(reason));
+    }
+
+    /** A key comes from outside, and must not begin a new line of the log or change the terminal. */
+    private static String visible(String text) {
+        return INVISIBLE
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        String.format("\\u%04x", found.group().codePointAt(0))));
     }
 }
