@@ -1,6 +1,5 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.KeyValue;
 import io.foreshard.core.store.StoreException;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +18,7 @@ public final class AbandonedAssignments implements AutoCloseable {
 
     public AbandonedAssignments(EtcdClient client, CustomerAssignments assignments) {
         this.assignments = assignments;
-        this.revisions = WatchedKeys.shortLived(client, client.keys().assignments(), KeyValue::getModRevision);
+        this.revisions = new Reservations(client).watchRevisions();
     }
 
     /** Returns how many assignments are known to be under way. */
@@ -38,7 +37,7 @@ public final class AbandonedAssignments implements AutoCloseable {
         seenBefore = now;
         assignments.completeAll(now.keySet().stream()
                 .filter(name -> Objects.equals(now.get(name), before.get(name)))
-                .map(name -> Keys.afterBucket(name, ""))
+                .map(Reservations::customerOf)
                 .toList());
     }
 

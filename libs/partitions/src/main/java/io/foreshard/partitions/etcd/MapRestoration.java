@@ -1,6 +1,5 @@
 package io.foreshard.partitions.etcd;
 
-import io.etcd.jetcd.op.Cmp;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -31,6 +30,7 @@ public final class MapRestoration {
 
     private final EtcdClient client;
     private final ShardMap map;
+    private final RestoredEntries entries;
     private long highestEpoch;
 
     /** What a store and the map know of an item. */
@@ -39,6 +39,7 @@ public final class MapRestoration {
     public MapRestoration(EtcdClient client) {
         this.client = client;
         this.map = new ShardMap(client);
+        this.entries = new RestoredEntries(client);
     }
 
     /**
@@ -62,7 +63,8 @@ public final class MapRestoration {
             for (Owned one : moved) {
                 Home home = new Home(
                         store.id(), AsyncPartitionStore.join(one.held()).own().epoch());
-                entered += enter(client.keys().mapItem(one.item()), home, client.await(one.known())) ? 1 : 0;
+                highestEpoch = Math.max(highestEpoch, home.epoch());
+                entered += entries.enterItem(one.item(), home, client.await(one.known())) ? 1 : 0;
             }
             entered += enterCustomers(store, page);
             long before = seen;
@@ -94,20 +96,11 @@ public final class MapRestoration {
             boolean byRule = home.epoch() <= rule.epoch()
                     && rule.homeOf(customerId).partition().equals(store.id());
             if (inherits && !byRule) {
-                entered += enter(client.keys().mapCustomer(customerId), home, map.customer(customerId)) ? 1 : 0;
+                highestEpoch = Math.max(highestEpoch, home.epoch());
+                entered += entries.enterCustomer(customerId, home, map.customer(customerId)) ? 1 : 0;
             }
         }
         return entered;
-    }
-
-    private boolean enter(String key, Home home, Optional<MapEntry> known) {
-        highestEpoch = Math.max(highestEpoch, home.epoch());
-        if (known.filter(entry -> entry.home().epoch() >= home.epoch()).isPresent()) {
-            return false;
-        }
-        Cmp unchanged = Ops.unchanged(key, known.map(MapEntry::modRevision).orElse(0L));
-        return client.change("restore " + key, List.of(unchanged), Ops.put(key, MapCodec.encode(home)))
-                .isSucceeded();
     }
 
     /** After all stores: makes epochs to come higher than those that they have obeyed. */

@@ -2,6 +2,7 @@ package io.foreshard.partitions.etcd;
 
 import com.google.common.collect.Lists;
 import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
@@ -32,6 +33,15 @@ record Reservations(EtcdClient client) {
 
     private static final int READS_PER_CUSTOMER = 3;
     private static final int CUSTOMERS_PER_READ = 40;
+
+    /** Follows the revision of each reservation, under a name that {@link #customerOf} reads. */
+    WatchedKeys<Long> watchRevisions() {
+        return WatchedKeys.shortLived(client, client.keys().assignments(), KeyValue::getModRevision);
+    }
+
+    static String customerOf(String watchedName) {
+        return Keys.afterBucket(watchedName, "");
+    }
 
     List<HomeSignal> look(List<HomeEffect.Look> looks) {
         return inParallel(looks.stream().map(HomeEffect.Look::customerId).toList(), CUSTOMERS_PER_READ, this::read);

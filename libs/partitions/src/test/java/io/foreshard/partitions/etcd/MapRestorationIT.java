@@ -14,6 +14,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,8 +26,9 @@ class MapRestorationIT {
     void itemsThatMovedAfterTheBackupAreFoundInTheStores() {
         try (TemporaryFolder folder = TemporaryFolder.create("map-restoration-it");
                 EtcdServer etcd = EtcdServer.start(folder.resolve("etcd"));
-                EtcdClient client = EtcdClient.connect(
-                        Fixtures.options(etcd, "/foreshard").withCallTimeout(Duration.ofSeconds(20)));
+                EtcdClient client = EtcdClient.connect(EtcdOptions.of(List.of(URI.create(etcd.endpoint())))
+                        .withPrefix("/foreshard")
+                        .withCallTimeout(Duration.ofSeconds(20)));
                 RedisServer hereServer = RedisServer.start(folder.resolve("here"));
                 RedisServer thereServer = RedisServer.start(folder.resolve("there"));
                 AsyncPartitionStore here = open(StoreFixture.HERE, hereServer);
