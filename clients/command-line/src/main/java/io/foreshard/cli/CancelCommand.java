@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cancel",
         description = "Aborts the migration of an item that is not committed yet, and waits for its end.")
-final class CancelCommand extends ActionCommand {
+public final class CancelCommand extends ActionCommand {
 
     @Parameters(paramLabel = "CUSTOMER:ITEM")
     private String item = "";

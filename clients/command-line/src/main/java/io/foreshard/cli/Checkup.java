@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /** Asks every server of a deployment once, and creates what is missing if it shall. One line each. For one thread. */
-abstract class Checkup extends DeploymentCommand {
+public abstract class Checkup extends DeploymentCommand {
 
     private static final Duration CHANGES_KEPT = Duration.ofHours(1);
 
@@ -54,7 +54,7 @@ abstract class Checkup extends DeploymentCommand {
     }
 
     @Command(name = "init", description = "Creates topics, the default rule and every store, and checks every server.")
-    static final class Init extends Checkup {
+    public static final class Init extends Checkup {
         Init() {
             super(true);
         }
@@ -64,7 +64,7 @@ abstract class Checkup extends DeploymentCommand {
             name = "check",
             description =
                     "Checks every server and its settings, and creates nothing. foreshard status also covers the processes and jobs.")
-    static final class Check extends Checkup {
+    public static final class Check extends Checkup {
         Check() {
             super(false);
         }

@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that hold migrations back: each sets or removes one of the {@link ControlKeys}, which the executors watch. */
-final class ControlCommands {
+public final class ControlCommands {
 
     private ControlCommands() {}
 
     @Command(name = "hold", description = "Lets migrations copy an item, but not switch its home until the hold ends.")
-    static final class Hold extends ActionCommand {
+    public static final class Hold extends ActionCommand {
 
         @Parameters(paramLabel = "CUSTOMER:ITEM")
         private String item = "";
@@ -49,7 +49,7 @@ final class ControlCommands {
     }
 
     @Command(name = "pause", description = "Stops new migrations and freezes, everywhere or for one region or item.")
-    static final class Pause extends ActionCommand {
+    public static final class Pause extends ActionCommand {
 
         @Mixin
         private PauseScope scope = new PauseScope();
@@ -68,7 +68,7 @@ final class ControlCommands {
     }
 
     @Command(name = "resume", description = "Ends a pause; takes the same options.")
-    static final class Resume extends ActionCommand {
+    public static final class Resume extends ActionCommand {
 
         @Mixin
         private PauseScope scope = new PauseScope();
@@ -89,7 +89,7 @@ final class ControlCommands {
                 "Limits all running executors; without arguments it shows every limit, pause, hold and drain in force.",
                 "Limits: max-migrations, max-frozen, copy-bytes-per-second."
             })
-    static final class Limit extends DeploymentCommand {
+    public static final class Limit extends DeploymentCommand {
 
         private static final long NONE = -1;
 

@@ -94,11 +94,11 @@ public final class Deployment {
         return new Servers(configuration(), region());
     }
 
-    Operations operations() {
+    public Operations operations() {
         return Operations.open(configuration(), region());
     }
 
-    Region knownRegion(String name) {
+    public Region knownRegion(String name) {
         Region region = new Region(name);
         if (!configuration().regions().contains(region)) {
             throw new CommandFailure("region " + name + " is not in the configuration, which has "

@@ -42,7 +42,7 @@ public abstract class DeploymentCommand implements Callable<Integer> {
     }
 
     /** Prints a heading with indented lines after an empty line, unless there are no lines. */
-    final void printSection(String heading, List<String> lines) {
+    public final void printSection(String heading, List<String> lines) {
         if (!lines.isEmpty()) {
             out().println();
             out().println(VisibleText.of(heading));

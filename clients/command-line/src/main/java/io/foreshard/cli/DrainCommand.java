@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "2:Wrong use.",
             "3:With --evacuate: not empty within the timeout. The evacuation continues."
         })
-final class DrainCommand extends DeploymentCommand {
+public final class DrainCommand extends DeploymentCommand {
 
     private static final int TIMED_OUT = 3;
     private static final Duration POLL = Duration.ofSeconds(1);

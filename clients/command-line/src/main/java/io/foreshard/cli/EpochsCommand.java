@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
             "Shows the lowest epoch to come, and raises it after etcd was restored from a backup.",
             "A restored etcd counts from an older revision, and stores refuse epochs below what they have obeyed."
         })
-final class EpochsCommand extends EtcdCommand {
+public final class EpochsCommand extends EtcdCommand {
 
     private static final long NONE = -1;
 

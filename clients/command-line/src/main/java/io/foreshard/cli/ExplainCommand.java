@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "2:Wrong use.",
             "3:No store holds this customer or item."
         })
-final class ExplainCommand extends DeploymentCommand {
+public final class ExplainCommand extends DeploymentCommand {
 
     private static final int NOT_FOUND = 3;
 

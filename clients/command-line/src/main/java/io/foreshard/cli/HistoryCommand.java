@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "  foreshard history --since 12h",
             "  foreshard history --customer alice --since 7d --until yesterday --json"
         })
-final class HistoryCommand extends DeploymentCommand {
+public final class HistoryCommand extends DeploymentCommand {
 
     @Option(names = "--customer", paramLabel = "CUSTOMER[:ITEM]", description = "Only this customer or item")
     private @Nullable String subject;

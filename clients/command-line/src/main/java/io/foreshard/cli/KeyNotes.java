@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Commands name items. An operator who types a client's key instead would get an answer about an item that nobody uses, so a note names the right one. */
-record KeyNotes(KeyRules rules, Set<String> tableGroups) {
+public record KeyNotes(KeyRules rules, Set<String> tableGroups) {
 
-    static KeyNotes of(ForeshardConfiguration configuration) {
+    public static KeyNotes of(ForeshardConfiguration configuration) {
         return new KeyNotes(
                 new KeyRules(configuration.sidecar().keyRules()),
                 configuration.tables().keySet());
     }
 
     /** Empty if the key that spells this item leads to it. */
-    Optional<String> about(ItemId typed) {
+    public Optional<String> about(ItemId typed) {
         if (tableGroups.contains(typed.itemId()) || typed.itemId().equals(ItemId.WHOLE_CUSTOMER)) {
             return Optional.empty();
         }

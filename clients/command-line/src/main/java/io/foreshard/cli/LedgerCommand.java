@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         },
         footerHeading = "%nExample:%n",
         footer = "  foreshard ledger --since 7d")
-final class LedgerCommand extends DeploymentCommand {
+public final class LedgerCommand extends DeploymentCommand {
 
     @Option(
             names = "--since",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "map",
         description = "Shows where the shard map puts items, whether they exist or not. foreshard explain says more.")
-final class MapCommand extends CommandGroup {
+public final class MapCommand extends CommandGroup {
 
     private static final String AS_JSON = "As JSON";
 

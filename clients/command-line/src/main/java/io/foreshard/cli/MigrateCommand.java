@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         name = "migrate",
         description =
                 "Asks the executors to move one item, or a whole customer with the items that it creates later. A customer's rows in a table group are the item CUSTOMER:GROUP.")
-final class MigrateCommand extends RequestCommand {
+public final class MigrateCommand extends RequestCommand {
 
     private static final int PAGE = 1_000;
 

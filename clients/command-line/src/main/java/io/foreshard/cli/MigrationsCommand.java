@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description = "Lists the migrations under way, cooldowns included, and what blocks them; or watches them.",
         footerHeading = "%nExample:%n",
         footer = "  foreshard migrations alice --why")
-final class MigrationsCommand extends DeploymentCommand {
+public final class MigrationsCommand extends DeploymentCommand {
 
     /** Between the planner, which dates its requests, and Kafka. */
     private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(10);

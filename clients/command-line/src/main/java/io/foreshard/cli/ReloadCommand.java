@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
                     + " readWeight, writeWeight and demandFloor.",
             "It applies, also after restarts, until the next reload or --end."
         })
-final class ReloadCommand extends DeploymentCommand {
+public final class ReloadCommand extends DeploymentCommand {
 
     @Option(names = "--end", description = "The analyzer returns to what it was started with")
     private boolean end;

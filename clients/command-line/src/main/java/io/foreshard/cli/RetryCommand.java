@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "Asks the executors once more for the latest migration of an item, if that was aborted or refused.",
             "It starts from where the item is now; the control group does not matter, policies do, like any request of an operator."
         })
-final class RetryCommand extends RequestCommand {
+public final class RetryCommand extends RequestCommand {
 
     @Parameters(paramLabel = "CUSTOMER:ITEM")
     private String item = "";

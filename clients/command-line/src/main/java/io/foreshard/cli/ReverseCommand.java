@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
             "Asks the executors to reverse the latest migration of an item.",
             "The move back need not wait for the end of the cooldown."
         })
-final class ReverseCommand extends RequestCommand {
+public final class ReverseCommand extends RequestCommand {
 
     @Parameters(paramLabel = "CUSTOMER:ITEM")
     private String item = "";

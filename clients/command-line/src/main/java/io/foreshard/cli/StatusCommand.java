@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
             "2:Wrong use.",
             "3:Nothing has failed, but there is a warning."
         })
-final class StatusCommand extends DeploymentCommand {
+public final class StatusCommand extends DeploymentCommand {
 
     private static final int WARNING = 3;
 

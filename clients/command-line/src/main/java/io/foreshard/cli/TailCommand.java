@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         name = "tail",
         aliases = "scores",
         description = "Prints the records of a topic as JSON lines; as 'scores', those of mobility-scores.")
-final class TailCommand extends DeploymentCommand {
+public final class TailCommand extends DeploymentCommand {
 
     @Parameters(arity = "0..1", paramLabel = "TOPIC", defaultValue = "mobility-scores")
     private String topicName = "mobility-scores";

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param rejectionOrNull null if the record is good
  * @param regionOrNull the region whose log it belongs to, if that is known
  */
-@SuppressWarnings("ArrayRecordComponent") // passed through, never compared
+@SuppressWarnings("ArrayRecordComponent") public // passed through, never compared
 record Incoming<T>(
         Received<T> received,
         byte @Nullable [] bytesOrNull,
         @Nullable Rejection rejectionOrNull,
         @Nullable String regionOrNull) {
 
-    static <T> Incoming<T> endOfBatch() {
+    public static <T> Incoming<T> endOfBatch() {
         return new Incoming<>(Received.endOfBatch(), null, null, null);
     }
 
     /** Why a record was rejected. */
-    record Rejection(RejectionReason reason, String detail) {}
+    public record Rejection(RejectionReason reason, String detail) {}
 }

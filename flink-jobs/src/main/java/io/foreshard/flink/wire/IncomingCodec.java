@@ -9,7 +9,7 @@ import org.apache.flink.types.StringValue;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Incoming} records between operators, in case the chain behind a source is broken. */
-record IncomingCodec<T extends SpecificRecord>(ReceivedCodec<T> received) implements ValueCodec<Incoming<T>> {
+public record IncomingCodec<T extends SpecificRecord>(ReceivedCodec<T> received) implements ValueCodec<Incoming<T>> {
 
     @Override
     public void write(Incoming<T> incoming, DataOutputView out) throws IOException {

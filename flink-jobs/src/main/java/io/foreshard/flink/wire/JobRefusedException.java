@@ -7,7 +7,7 @@ public final class JobRefusedException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    JobRefusedException(String message, Throwable cause) {
+    public JobRefusedException(String message, Throwable cause) {
         super(message, cause, false, false);
     }
 }

@@ -47,7 +47,7 @@ public final class JobWiring {
      * The broker aborts a transaction after this time, and the results in it are lost: longer than a checkpoint and a restart together. It is the
      * brokers' own maximum, unless {@code transaction.max.timeout.ms} is changed.
      */
-    static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(15);
+    public static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(15);
 
     private final StreamExecutionEnvironment environment;
     private final ForeshardConfiguration configuration;
@@ -146,13 +146,13 @@ public final class JobWiring {
     public interface CustomerOf<T> extends Function<T, String>, Serializable {}
 
     /** Connects the dead letters of all sources; call it once, when everything is read. */
-    void finish() {
+    public void finish() {
         RecordSink<DeadLetter> sink = new RecordSink<>(DeadLetter.class, Topic.DEAD_LETTERS, letter -> null);
         deadLetters.stream().reduce((first, second) -> first.union(second)).ifPresent(all -> write(all, sink));
     }
 
     /** Of every Kafka client of a job; nothing in them is a file of the machine that submits it, unless the user says so. */
-    static Map<String, String> clientProperties(ForeshardConfiguration configuration) {
+    public static Map<String, String> clientProperties(ForeshardConfiguration configuration) {
         Region here = configuration.controlPlaneRegions().get(0);
         return Truststore.inline(configuration.kafka().clientProperties(here));
     }

@@ -12,7 +12,7 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
 
     private final RecordTypeSerializer<T> records;
 
-    ReceivedCodec(Class<T> type) {
+    public ReceivedCodec(Class<T> type) {
         this.records = new RecordTypeSerializer<>(type);
     }
 

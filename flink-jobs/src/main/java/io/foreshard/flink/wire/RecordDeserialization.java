@@ -16,7 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Turns Kafka's bytes into {@link Incoming} records. Bad data is a value here: an exception would stop the job for ever. */
-final class RecordDeserialization<T extends SpecificRecord> implements KafkaRecordDeserializationSchema<Incoming<T>> {
+public final class RecordDeserialization<T extends SpecificRecord> implements KafkaRecordDeserializationSchema<Incoming<T>> {
 
     private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(20);
 
@@ -95,7 +95,7 @@ final class RecordDeserialization<T extends SpecificRecord> implements KafkaReco
         return typeOf(source.type());
     }
 
-    static <T extends SpecificRecord> ValueType<Incoming<T>> typeOf(Class<T> type) {
+    public static <T extends SpecificRecord> ValueType<Incoming<T>> typeOf(Class<T> type) {
         return ValueType.of(Incoming.class, new IncomingCodec<>(new ReceivedCodec<>(type)));
     }
 }

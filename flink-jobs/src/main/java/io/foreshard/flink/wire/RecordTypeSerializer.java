@@ -13,7 +13,7 @@ import org.apache.flink.core.memory.DataOutputView;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the length and the single-object bytes of a record; reads those of one older version too, if it was restored. */
-final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSerializer<T> {
+public final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSerializer<T> {
 
     private static final long serialVersionUID = 7497580069524792738L;
 
@@ -21,7 +21,7 @@ final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSeriali
     private final @Nullable String writtenSchema;
     private transient volatile @Nullable RecordCodec<T> codec;
 
-    RecordTypeSerializer(Class<T> type) {
+    public RecordTypeSerializer(Class<T> type) {
         this(type, null);
     }
 
@@ -31,7 +31,7 @@ final class RecordTypeSerializer<T extends SpecificRecord> extends SharedSeriali
         this.writtenSchema = writtenSchema;
     }
 
-    RecordCodec<T> codec() {
+    public RecordCodec<T> codec() {
         RecordCodec<T> present = codec;
         if (present == null) {
             present = RecordCodec.of(type, schemas());

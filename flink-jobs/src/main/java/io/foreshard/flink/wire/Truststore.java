@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a job bring the authorities that it trusts as text: the machines of a Flink cluster do not have the file. Stateless. */
-final class Truststore {
+public final class Truststore {
 
     private static final String LOCATION = "ssl.truststore.location";
     private static final String PASSWORD = "ssl.truststore.password";
@@ -31,7 +31,7 @@ final class Truststore {
      *
      * @throws JobRefusedException if it cannot be read
      */
-    static Map<String, String> inline(Map<String, String> client) {
+    public static Map<String, String> inline(Map<String, String> client) {
         @Nullable String file = client.get(LOCATION);
         @Nullable String password = client.get(PASSWORD);
         boolean readable = READABLE.contains(client.getOrDefault(TYPE, PEM).toUpperCase(java.util.Locale.ROOT));

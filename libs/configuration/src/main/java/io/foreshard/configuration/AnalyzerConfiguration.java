@@ -89,7 +89,7 @@ public record AnalyzerConfiguration(
         implements Serializable {
 
     /** A forecast of more steps is not calibrated. */
-    static final int MAX_HORIZON_WINDOWS = 1000;
+    public static final int MAX_HORIZON_WINDOWS = 1000;
 
     public AnalyzerConfiguration {
         Duration longest = window.multipliedBy(MAX_HORIZON_WINDOWS);

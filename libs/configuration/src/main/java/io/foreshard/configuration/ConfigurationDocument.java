@@ -176,7 +176,7 @@ public final class ConfigurationDocument {
     }
 
     /** What loading this document logs as warnings. */
-    List<String> warnings(Map<String, String> environment) {
+    public List<String> warnings(Map<String, String> environment) {
         ConfigurationReader reader = new ConfigurationReader(root, folder, environment);
         return warnings(reader, reader.read());
     }

@@ -58,7 +58,7 @@ public record ForeshardConfiguration(
         implements Serializable {
 
     /** Every option there is. */
-    static final List<Option> OPTIONS = SettingRecords.options(ForeshardConfiguration.class, List.of());
+    public static final List<Option> OPTIONS = SettingRecords.options(ForeshardConfiguration.class, List.of());
 
     public ForeshardConfiguration {
         regions = List.copyOf(regions);

@@ -27,7 +27,7 @@ public record GroupedTable(
         return text.matches(TABLE);
     }
 
-    static GroupedTable parse(String text) {
+    public static GroupedTable parse(String text) {
         Matcher form = FORM.matcher(text.strip());
         if (!form.matches()) {
             throw new IllegalArgumentException("'" + text + "' names no table");

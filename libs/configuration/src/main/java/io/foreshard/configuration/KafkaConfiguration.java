@@ -66,7 +66,7 @@ public record KafkaConfiguration(
         SSL,
         SASL_SSL;
 
-        boolean sasl() {
+        public boolean sasl() {
             return this == SASL_PLAINTEXT || this == SASL_SSL;
         }
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param effectiveRange the part of the range that has an effect, in the same form; empty if all of it has
  * @param description what it does, with its unit when the type does not carry it
  */
-record Option(
+public record Option(
         List<String> segments,
         ValueType type,
         @Nullable String defaultText,

@@ -48,7 +48,7 @@ public final class SettingRecords {
     }
 
     /** The options of a record and of its sections, in the order of the components. */
-    static List<Option> options(Class<?> type, List<String> section) {
+    public static List<Option> options(Class<?> type, List<String> section) {
         List<Option> options = new ArrayList<>();
         for (RecordComponent component : type.getRecordComponents()) {
             List<String> path = new ArrayList<>(pathOf(component, section));
@@ -105,7 +105,7 @@ public final class SettingRecords {
     }
 
     /** Makes a record of the values of its components, in their order. */
-    static <R extends Record> R construct(Class<R> type, @Nullable Object[] arguments) {
+    public static <R extends Record> R construct(Class<R> type, @Nullable Object[] arguments) {
         Class<?>[] types = Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
@@ -159,11 +159,11 @@ public final class SettingRecords {
         return append(section, key.split("\\."));
     }
 
-    static String nameOf(RecordComponent component) {
+    public static String nameOf(RecordComponent component) {
         return component.getName().replace(NULLABLE, "");
     }
 
-    static @Nullable Object valueOf(RecordComponent component, Record record) {
+    public static @Nullable Object valueOf(RecordComponent component, Record record) {
         try {
             return component.getAccessor().invoke(record);
         } catch (ReflectiveOperationException e) {

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Byte sizes as people write them: {@code 512B}, {@code 64KiB}, {@code 64MiB}, {@code 1GiB}, {@code 2TiB}. */
-final class SizeText {
+public final class SizeText {
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,15})\\s*(B|KiB|MiB|GiB|TiB)?");
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
@@ -13,7 +13,7 @@ final class SizeText {
     private SizeText() {}
 
     /** @throws IllegalArgumentException if the text has another form */
-    static long parse(String text) {
+    public static long parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + text + "' is not a size");

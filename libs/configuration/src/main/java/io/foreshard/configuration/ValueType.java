@@ -23,7 +23,7 @@ import java.util.function.Function;
  * @param list whether a YAML list (or comma-separated text) is read
  * @param parser of the text, or of each element; throws IllegalArgumentException, ArithmeticException or DateTimeException on bad text
  */
-record ValueType(String name, String expected, boolean list, Function<String, ?> parser) {
+public record ValueType(String name, String expected, boolean list, Function<String, ?> parser) {
 
     static final ValueType SECRET = scalar("secret", "text", Secret::new);
 

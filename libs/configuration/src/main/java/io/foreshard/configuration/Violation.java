@@ -11,7 +11,7 @@ package io.foreshard.configuration;
 public record Violation(String path, String value, String expected, String remedy) {
 
     /** Something that was given without a value. */
-    static final String EMPTY = "''";
+    public static final String EMPTY = "''";
 
     @Override
     public String toString() {

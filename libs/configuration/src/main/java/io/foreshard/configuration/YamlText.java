@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Reads and writes YAML as maps, lists and text. A value stays as it is written: the password 0123 is no number, the region no is no truth value. */
-final class YamlText {
+public final class YamlText {
 
     private YamlText() {}
 
@@ -44,7 +44,7 @@ final class YamlText {
     }
 
     /** As {@link #format}, but each list stands on one line. */
-    static String formatWithShortLists(Map<String, Object> root) {
+    public static String formatWithShortLists(Map<String, Object> root) {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);

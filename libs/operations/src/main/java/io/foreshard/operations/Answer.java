@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * The answer to a question that is asked on another thread, so that servers that are down take their timeouts together and not one after the other.
  * Thread-safe.
  */
-final class Answer<T> {
+public final class Answer<T> {
 
     private final CompletableFuture<T> result;
 
@@ -21,7 +21,7 @@ final class Answer<T> {
     }
 
     /** @param question must end within a bounded time, and must not wait for another answer */
-    static <T> Answer<T> ask(Executor threads, Supplier<T> question) {
+    public static <T> Answer<T> ask(Executor threads, Supplier<T> question) {
         try {
             return new Answer<>(CompletableFuture.supplyAsync(question, threads));
         } catch (RejectedExecutionException e) {
@@ -30,7 +30,7 @@ final class Answer<T> {
     }
 
     /** Waits for the answer. If there is none, it passes on why and returns empty. */
-    Optional<T> await(Consumer<String> onFailure) {
+    public Optional<T> await(Consumer<String> onFailure) {
         try {
             return Optional.of(get());
         } catch (RuntimeException e) {
@@ -40,7 +40,7 @@ final class Answer<T> {
     }
 
     /** Waits for the answer, and throws what the question has thrown. */
-    T get() {
+    public T get() {
         try {
             return result.join();
         } catch (CompletionException e) {

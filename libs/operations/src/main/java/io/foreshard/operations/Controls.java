@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** The pauses, holds, drains and limits that are in force, in words. Immutable. */
-record Controls(List<Control> all) {
+public record Controls(List<Control> all) {
 
-    static Controls read(Servers servers, Instant now) {
+    public static Controls read(Servers servers, Instant now) {
         return new Controls(new ControlKeys(servers.etcd())
                 .entries().stream().map(entry -> describe(entry, now)).toList());
     }
 
-    static Control describe(ControlEntry entry, Instant now) {
+    public static Control describe(ControlEntry entry, Instant now) {
         String what = switch (entry.kind()) {
             case PAUSE_ALL -> "All moves are paused";
             case PAUSE_REGION -> "Moves from and to " + entry.subject() + " are paused";
@@ -40,18 +40,18 @@ record Controls(List<Control> all) {
                 Words.sentence(text));
     }
 
-    boolean has(ControlEntry.Kind kind, String subject) {
+    public boolean has(ControlEntry.Kind kind, String subject) {
         return find(kind, subject).isPresent();
     }
 
-    Optional<Control> find(ControlEntry.Kind kind, String subject) {
+    public Optional<Control> find(ControlEntry.Kind kind, String subject) {
         return all.stream()
                 .filter(control -> control.kind() == kind && control.subject().equals(subject))
                 .findFirst();
     }
 
     /** Returns those that concern an item which is in, or goes to, one of these partitions and regions. */
-    List<Control> concerning(ItemId item, Collection<String> partitions, Collection<String> regions) {
+    public List<Control> concerning(ItemId item, Collection<String> partitions, Collection<String> regions) {
         return all.stream()
                 .filter(control -> switch (control.kind()) {
                     case PAUSE_ALL -> true;
@@ -64,14 +64,14 @@ record Controls(List<Control> all) {
     }
 
     /** Returns the first pause that keeps the old copy of an item which has moved between these regions. */
-    Optional<Control> pausing(ItemId item, Collection<String> regions) {
+    public Optional<Control> pausing(ItemId item, Collection<String> regions) {
         return concerning(item, List.of(), regions).stream()
                 .filter(control -> control.kind() != ControlEntry.Kind.HOLD)
                 .findFirst();
     }
 
     /** Returns the first hold or pause that keeps the item from moving between these regions. */
-    Optional<Control> stopping(ItemId item, Collection<String> regions) {
+    public Optional<Control> stopping(ItemId item, Collection<String> regions) {
         return concerning(item, List.of(), regions).stream().findFirst();
     }
 }

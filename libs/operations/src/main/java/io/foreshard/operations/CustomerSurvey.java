@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Gathers what the jobs, etcd and the stores know about one customer. Only etcd has to answer: for every other source that does not, the explanation has a
  * warning. For one question, on one thread.
  */
-final class CustomerSurvey {
+public final class CustomerSurvey {
 
     private static final int MAX_ITEMS = 20;
     private static final int MAX_MOVES = 10;
@@ -50,7 +50,7 @@ final class CustomerSurvey {
     private boolean allStoresAnswered = true;
 
     /** @param item absent for all items */
-    CustomerSurvey(Servers servers, Executor threads, String customer, @Nullable String item) {
+    public CustomerSurvey(Servers servers, Executor threads, String customer, @Nullable String item) {
         ItemId unused = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
         this.servers = servers;
         this.threads = threads;
@@ -59,7 +59,7 @@ final class CustomerSurvey {
         this.wantedItem = ItemId.WHOLE_CUSTOMER.equals(item) ? null : item;
     }
 
-    Explanation explain(JobQueries queries, KnownPolicies knownPolicies) {
+    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies) {
         Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
         Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();

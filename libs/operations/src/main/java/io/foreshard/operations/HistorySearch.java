@@ -16,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  * Finds past moves in {@code migration-events}. It reads backwards in periods that double, and stops when it has enough moves, so that the latest moves cost
  * little however long the topic is. For one customer it reads only that customer's Kafka partition. Thread-safe.
  */
-record HistorySearch(Servers servers) {
+public record HistorySearch(Servers servers) {
 
     /** A search gives up after this many records, and says that its result is truncated. */
     static final long MAX_RECORDS = 5_000_000;
@@ -26,7 +26,7 @@ record HistorySearch(Servers servers) {
     /** An event reaches Kafka later than it has happened. */
     private static final Duration MAX_DELAY = Duration.ofMinutes(1);
 
-    History find(History.Filter filter, Instant now) {
+    public History find(History.Filter filter, Instant now) {
         PastMoves found = new PastMoves(filter, servers::regionOf);
         boolean truncated = !search(filter, found, MAX_RECORDS, now) || found.hasOverflowed();
         List<PastMove> moves = found.list();
@@ -35,7 +35,7 @@ record HistorySearch(Servers servers) {
     }
 
     /** Adds events to the moves, and returns false if it has given up. */
-    boolean search(History.Filter filter, PastMoves moves, long maxRecords, Instant now) {
+    public boolean search(History.Filter filter, PastMoves moves, long maxRecords, Instant now) {
         return servers.read(Topic.MIGRATION_EVENTS, events -> search(events, filter, moves, maxRecords, now));
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out whether the jobs run, by a query that they have to answer, and how far they are behind, by the offsets of their latest checkpoints. The watermark
  * would not do for that, because it also stays behind while no access comes. Thread-safe.
  */
-final class JobHealth {
+public final class JobHealth {
 
     /** Any id will do, because the jobs also answer for a customer that they do not know. */
     private static final String PROBE = "foreshard-status";
@@ -43,16 +43,16 @@ final class JobHealth {
     private @Nullable KafkaConsumer<byte[], byte[]> consumer;
 
     /** @param age of the oldest record that the job has not checkpointed yet */
-    record Lag(long records, Duration age) {}
+    public record Lag(long records, Duration age) {}
 
-    JobHealth(Servers servers, JobQueries queries) {
+    public JobHealth(Servers servers, JobQueries queries) {
         this.servers = servers;
         this.queries = queries;
         this.checks = new ServerChecks(servers);
     }
 
     /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
-    synchronized List<Status.Part> check() {
+    public synchronized List<Status.Part> check() {
         Map<ReportingJob, CustomerReport> answers = queries.ask(PROBE, null);
         List<Status.Part> parts = new ArrayList<>();
         JobQueries.JOBS.forEach(job -> parts.add(judge(job, answers.containsKey(job), lagOf(job))));
@@ -60,7 +60,7 @@ final class JobHealth {
         return parts;
     }
 
-    Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {
+    public Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {
         ForeshardConfiguration configuration = servers.configuration();
         Duration checkpoints = job == ReportingJob.ANALYZER
                 ? configuration.analyzer().checkpointInterval()

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobQueries(Servers servers, Duration timeout) {
 
-    static final List<ReportingJob> JOBS = List.of(ReportingJob.ANALYZER, ReportingJob.PLANNER);
+    public static final List<ReportingJob> JOBS = List.of(ReportingJob.ANALYZER, ReportingJob.PLANNER);
 
-    static String nameOf(ReportingJob job) {
+    public static String nameOf(ReportingJob job) {
         return job.name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the reports of the jobs that have answered in time. */
-    Map<ReportingJob, CustomerReport> ask(String customer, @Nullable String item) {
+    public Map<ReportingJob, CustomerReport> ask(String customer, @Nullable String item) {
         return send(QueryKind.EXPLAIN, customer, item);
     }
 
@@ -64,7 +64,7 @@ public record JobQueries(Servers servers, Duration timeout) {
     }
 
     /** Says what it means that a job has not answered. */
-    String silence() {
+    public String silence() {
         return "did not answer within " + timeout.toSeconds()
                 + " s: it is stopped, restarting, overloaded or of an earlier release";
     }

@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Cancels and reverses moves, and waits for the executors' answer. Thread-safe. */
-record MoveActions(Servers servers) {
+public record MoveActions(Servers servers) {
 
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** An executor that is not at its limits accepts or refuses a request well within this time. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
-    String cancel(ItemId item, Author author, Duration timeout) {
+    public String cancel(ItemId item, Author author, Duration timeout) {
         MigrationRecords records = new MigrationRecords(servers.etcd());
         MigrationRecord found = records.get(item)
                 .map(StoredRecord::record)
@@ -77,7 +77,7 @@ record MoveActions(Servers servers) {
         }
     }
 
-    String reverse(ItemId item, Author author) {
+    public String reverse(ItemId item, Author author) {
         MigrationRequest request =
                 OperatorRequests.by(servers.configuration(), author).reversal(new ShardMap(servers.etcd()), item);
         String move = "the move of " + item + " back to " + request.getTargetPartition();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param blockedCleanUps what keeps migrations from ending, by the migration's id
  */
-record MovesUnderWay(
+public record MovesUnderWay(
         Servers servers, Controls controls, Map<String, String> blockedCleanUps, boolean anyExecutor, Instant now) {
 
     static final int MAX_LISTED = 500;
@@ -39,7 +39,7 @@ record MovesUnderWay(
 
     private static final String NO_EXECUTOR = "No executor is running.";
 
-    static MovesUnderWay read(Servers servers, Controls controls, Instant now) {
+    public static MovesUnderWay read(Servers servers, Controls controls, Instant now) {
         EtcdClient etcd = servers.etcd();
         return new MovesUnderWay(
                 servers,
@@ -50,7 +50,7 @@ record MovesUnderWay(
     }
 
     /** Reads the latest of the parked migrations, and only counts the others. */
-    LiveMoves summarizeWithParked(List<MigrationRecord> active, List<CustomerMoveRecords.Move> ofCustomers) {
+    public LiveMoves summarizeWithParked(List<MigrationRecord> active, List<CustomerMoveRecords.Move> ofCustomers) {
         Map<String, MigrationRecord> records = new HashMap<>();
         long unlisted = 0;
         Set<PartitionId> partitions = servers.configuration().partitions().keySet();
@@ -95,7 +95,7 @@ record MovesUnderWay(
                 && (waitsFor(record).isPresent() || trouble(record).isEmpty());
     }
 
-    LiveMove describe(MigrationRecord record) {
+    public LiveMove describe(MigrationRecord record) {
         Optional<Control> waitsFor = waitsFor(record);
         Optional<String> trouble = waitsFor.isPresent() ? Optional.empty() : trouble(record);
         return new LiveMove(
@@ -115,7 +115,7 @@ record MovesUnderWay(
                 activity(record));
     }
 
-    LiveMove describe(CustomerMoveRecords.Move move) {
+    public LiveMove describe(CustomerMoveRecords.Move move) {
         return new LiveMove(
                 move.id(),
                 move.customerId(),

@@ -50,7 +50,7 @@ public final class NoAnswer {
     }
 
     /** Returns whether the host answers that nothing listens on the port. */
-    static boolean refusesConnections(String host, int port) {
+    public static boolean refusesConnections(String host, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
             return false;

@@ -7,19 +7,19 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** A position in each of some Kafka partitions. A partition that is not named counts as being at 0. Immutable. */
-record Offsets(Map<TopicPartition, Long> byPartition) {
+public record Offsets(Map<TopicPartition, Long> byPartition) {
 
     static final Offsets NONE = new Offsets(Map.of());
 
-    Offsets {
+    public Offsets {
         byPartition = Map.copyOf(byPartition);
     }
 
-    long of(TopicPartition partition) {
+    public long of(TopicPartition partition) {
         return byPartition.getOrDefault(partition, 0L);
     }
 
-    Range until(Offsets end) {
+    public Range until(Offsets end) {
         return new Range(this, end);
     }
 
@@ -29,7 +29,7 @@ record Offsets(Map<TopicPartition, Long> byPartition) {
     }
 
     /** Returns the earlier of the two positions for each of these partitions. */
-    Offsets notAfter(Offsets other) {
+    public Offsets notAfter(Offsets other) {
         return map(partition -> Math.min(of(partition), other.of(partition)));
     }
 
@@ -38,23 +38,23 @@ record Offsets(Map<TopicPartition, Long> byPartition) {
     }
 
     /** The records from one position up to, but without, another one. */
-    record Range(Offsets from, Offsets to) {
+    public record Range(Offsets from, Offsets to) {
 
-        List<TopicPartition> nonEmpty() {
+        public List<TopicPartition> nonEmpty() {
             return from.byPartition.keySet().stream()
                     .filter(partition -> from.of(partition) < to.of(partition))
                     .toList();
         }
 
         /** Counts offsets, which includes the markers of transactions. */
-        long size() {
+        public long size() {
             return nonEmpty().stream()
                     .mapToLong(partition -> to.of(partition) - from.of(partition))
                     .sum();
         }
 
         /** Returns the part that holds at most this many records of each partition, the latest ones. */
-        Range latest(long count) {
+        public Range latest(long count) {
             return new Range(from.map(partition -> Math.max(from.of(partition), to.of(partition) - count)), to);
         }
     }

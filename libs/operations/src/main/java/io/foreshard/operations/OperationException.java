@@ -34,7 +34,7 @@ public final class OperationException extends RuntimeException {
     }
 
     /** Returns the message of any failure. Kafka's own does not name Kafka, nor the right that is missing. */
-    static String describe(RuntimeException failure) {
+    public static String describe(RuntimeException failure) {
         if (failure instanceof org.apache.kafka.common.errors.TimeoutException) {
             return "Kafka does not answer (" + failure.getMessage() + ")";
         }

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * Turns the events of migrations into one entry per move. The events may come in any order and more than once. It keeps a limited number of moves, the latest
  * ones. Not thread-safe.
  */
-final class PastMoves {
+public final class PastMoves {
 
     private static final Comparator<Entry> BY_TIME =
             Comparator.comparingLong(Entry::timeMillis).thenComparing(Entry::key);
@@ -47,12 +47,12 @@ final class PastMoves {
         }
     }
 
-    PastMoves(History.Filter filter, Function<String, String> regionOfPartition) {
+    public PastMoves(History.Filter filter, Function<String, String> regionOfPartition) {
         this.filter = filter;
         this.regionOfPartition = regionOfPartition;
     }
 
-    void add(MigrationEvent event) {
+    public void add(MigrationEvent event) {
         if (isWanted(event)) {
             outcomeOf(event)
                     .map(outcome -> new Entry(outcome, timeOf(event), event, event.getBytes(), event.getPauseMicros()))
@@ -121,7 +121,7 @@ final class PastMoves {
     }
 
     /** Returns the moves with the oldest first. */
-    List<PastMove> list() {
+    public List<PastMove> list() {
         return byTime.stream()
                 .filter(entry -> !isRepeat(entry))
                 .map(this::describe)
@@ -165,7 +165,7 @@ final class PastMoves {
     }
 
     /** Returns a sentence about why a move was requested, which is empty if that is not known. */
-    static String why(String trigger, String reason) {
+    public static String why(String trigger, String reason) {
         if (reason.isEmpty()) {
             return "";
         }

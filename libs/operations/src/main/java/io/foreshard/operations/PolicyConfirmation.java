@@ -63,7 +63,7 @@ public final class PolicyConfirmation {
     }
 
     /** Returns a line for each process that has not confirmed the revision, and changes nothing. */
-    List<String> missingProcesses(long revision) {
+    public List<String> missingProcesses(long revision) {
         return missingProcesses(receipts.roll(), revision);
     }
 

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Counts the moves between regions of the last hour, minute by minute. Each call reads only the new events. Thread-safe. */
-final class RecentFlows {
+public final class RecentFlows {
 
     private static final Duration PERIOD = Duration.ofHours(1);
 
@@ -39,13 +39,13 @@ final class RecentFlows {
     }
 
     /** @param flows the largest first */
-    record Flows(Instant since, List<Overview.Flow> flows) {}
+    public record Flows(Instant since, List<Overview.Flow> flows) {}
 
-    RecentFlows(Servers servers) {
+    public RecentFlows(Servers servers) {
         this.servers = servers;
     }
 
-    synchronized Flows read(Instant now) {
+    public synchronized Flows read(Instant now) {
         Instant begin = now.minus(PERIOD).truncatedTo(ChronoUnit.MINUTES);
         Map<Integer, Instant> firstRead = new HashMap<>();
         AtomicBoolean skipped = new AtomicBoolean();

@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** Sums the ledger of the last week, or of its latest entries if the week has too many. Each call reads only the new entries. Thread-safe. */
-final class RecentLedger {
+public final class RecentLedger {
 
     private static final Duration PERIOD = Duration.ofDays(7);
 
@@ -24,11 +24,11 @@ final class RecentLedger {
     private final Deque<LedgerEntry> entries = new ArrayDeque<>();
     private boolean truncated;
 
-    RecentLedger(Servers servers) {
+    public RecentLedger(Servers servers) {
         this.servers = servers;
     }
 
-    synchronized Benefit read(Instant now) {
+    public synchronized Benefit read(Instant now) {
         servers.scan(
                 Topic.PLACEMENT_LEDGER,
                 ledger -> tail.readNew(

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** Asks the stores and etcd for what the overview shows of each region. Thread-safe. */
-record RegionSurvey(Servers servers, Executor threads) {
+public record RegionSurvey(Servers servers, Executor threads) {
 
-    List<Overview.RegionSummary> take(Instant now) {
+    public List<Overview.RegionSummary> take(Instant now) {
         ForeshardConfiguration configuration = servers.configuration();
         Map<PartitionConfiguration, Answer<PartitionStore.Size>> sizes = new LinkedHashMap<>();
         for (PartitionConfiguration partition : configuration.partitions().values()) {

@@ -86,16 +86,16 @@ public final class Servers implements AutoCloseable {
         return configuration;
     }
 
-    Region from() {
+    public Region from() {
         return from;
     }
 
-    Topology topology() {
+    public Topology topology() {
         return topology;
     }
 
     /** Returns the name of a partition's region, which is empty if the partition has been removed from the configuration. */
-    String regionOf(String partition) {
+    public String regionOf(String partition) {
         return configuration.partitions().values().stream()
                 .filter(known -> known.id().name().equals(partition))
                 .map(known -> known.region().name())
@@ -130,7 +130,7 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Asks a store, which stays open until the question has ended. */
-    <T> T ask(PartitionId id, Function<AsyncPartitionStore, T> question) {
+    public <T> T ask(PartitionId id, Function<AsyncPartitionStore, T> question) {
         storesInUse.readLock().lock();
         try {
             return question.apply(store(id));
@@ -140,7 +140,7 @@ public final class Servers implements AutoCloseable {
     }
 
     /** A store reads the default rule once. When a table group was adopted, all stores are therefore closed, and opened anew when they are needed. */
-    void follow(DefaultRule rule) {
+    public void follow(DefaultRule rule) {
         if (rule.tableGroups().equals(tableGroups)) {
             return;
         }
@@ -180,7 +180,7 @@ public final class Servers implements AutoCloseable {
         return CacheCheck.ask(cache, from, PATIENT);
     }
 
-    void scan(Topic topic, Consumer<TopicReading> work) {
+    public void scan(Topic topic, Consumer<TopicReading> work) {
         boolean unused = read(topic, reading -> {
             work.accept(reading);
             return true;
@@ -188,7 +188,7 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Lends a reader of the topic for the time of the work. */
-    <T> T read(Topic topic, Function<TopicReading, T> work) {
+    public <T> T read(Topic topic, Function<TopicReading, T> work) {
         Readers pool = readers.computeIfAbsent(
                 topic, unused -> new Readers(new Semaphore(MAX_READERS_PER_TOPIC), new ConcurrentLinkedQueue<>()));
         if (!pool.permits().tryAcquire()) {
@@ -245,7 +245,7 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Closes the resource before the connections that were made so far. */
-    <T extends AutoCloseable> T keep(T resource) {
+    public <T extends AutoCloseable> T keep(T resource) {
         return resources.add(resource);
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Asks all parts of a deployment at the same time, and judges their answers. Thread-safe. */
-record StatusSurvey(
+public record StatusSurvey(
         Servers servers,
         Executor threads,
         Supplier<List<Part>> jobs,
@@ -42,7 +42,7 @@ record StatusSurvey(
     /** An erasure that began longer ago has most likely been interrupted. */
     private static final Duration MAX_ERASURE_TIME = Duration.ofMinutes(5);
 
-    Status take() {
+    public Status take() {
         Answer<List<Part>> ofJobs = Answer.ask(threads, jobs);
         Answer<LiveMoves> ofMoves = Answer.ask(threads, moves);
         Answer<Benefit> ofLedger = Answer.ask(threads, benefit);

@@ -45,7 +45,7 @@ public final class TopicReading implements AutoCloseable {
         this.consumer = new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    static Map<String, Object> properties(KafkaConfiguration kafka, Region from) {
+    public static Map<String, Object> properties(KafkaConfiguration kafka, Region from) {
         Map<String, Object> properties = new HashMap<>(kafka.clientProperties(from));
         properties.put("enable.auto.commit", false);
         properties.put("allow.auto.create.topics", false);
@@ -122,7 +122,7 @@ public final class TopicReading implements AutoCloseable {
         }
     }
 
-    List<TopicPartition> partitions() {
+    public List<TopicPartition> partitions() {
         int count = consumer.partitionsFor(topic).size();
         if (count == 0) {
             throw OperationException.unavailable("topic '" + topic + "' does not exist; run foreshard init", null);
@@ -132,18 +132,18 @@ public final class TopicReading implements AutoCloseable {
                 .toList();
     }
 
-    TopicPartition partitionOf(byte[] key) {
+    public TopicPartition partitionOf(byte[] key) {
         return new TopicPartition(
                 topic, BuiltInPartitioner.partitionForKey(key, partitions().size()));
     }
 
-    Offsets ends(List<TopicPartition> partitions) {
+    public Offsets ends(List<TopicPartition> partitions) {
         consumer.assign(partitions); // the consumer logs a warning for the end of every partition that it does not have
         return new Offsets(consumer.endOffsets(partitions));
     }
 
     /** Returns the offsets of the first records from this time on, or the end where there is none. */
-    Offsets offsetsAt(List<TopicPartition> partitions, Instant time) {
+    public Offsets offsetsAt(List<TopicPartition> partitions, Instant time) {
         if (!time.isAfter(Instant.EPOCH)) {
             consumer.assign(partitions);
             return new Offsets(consumer.beginningOffsets(partitions));
@@ -160,7 +160,7 @@ public final class TopicReading implements AutoCloseable {
     }
 
     /** Passes on the records of a range, and no others. */
-    void read(Offsets.Range range, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+    public void read(Offsets.Range range, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         Set<TopicPartition> unread = new HashSet<>(range.nonEmpty());
         Map<TopicPartition, Long> starts = new HashMap<>(range.from().byPartition());
         starts.keySet().retainAll(unread);

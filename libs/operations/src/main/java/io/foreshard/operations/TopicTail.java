@@ -9,13 +9,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /** Remembers how far a topic has been read, so that each call reads only what is new. Not thread-safe. */
-final class TopicTail {
+public final class TopicTail {
 
     private final long maxRecords;
     private Offsets next = Offsets.NONE;
 
     /** @param maxRecords how many records of each Kafka partition one call reads at most, the latest ones */
-    TopicTail(long maxRecords) {
+    public TopicTail(long maxRecords) {
         this.maxRecords = maxRecords;
     }
 
@@ -25,7 +25,7 @@ final class TopicTail {
      * @param since earlier records are skipped
      * @param onGap is called first if later ones are skipped too, because there are too many
      */
-    void readNew(TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+    public void readNew(TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         List<TopicPartition> partitions = reading.partitions();
         Offsets.Range unread =
                 reading.offsetsAt(partitions, since).notBefore(next).until(reading.ends(partitions));

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Writes times and amounts for people. Stateless. */
-final class Words {
+public final class Words {
 
     private static final List<String> BYTE_UNITS = List.of("KiB", "MiB", "GiB", "TiB");
     private static final double KIBI = 1024;
@@ -17,17 +17,17 @@ final class Words {
     private Words() {}
 
     /** For example {@code 2026-01-31T08:00:00Z (5 min ago)}. */
-    static String time(Instant time, Instant now) {
+    public static String time(Instant time, Instant now) {
         String distance = duration(Duration.between(time, now).abs());
         return time(time) + (time.isAfter(now) ? " (in " + distance + ")" : " (" + distance + " ago)");
     }
 
-    static String time(Instant time) {
+    public static String time(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** Rounds down to the largest unit of which there are at least two. */
-    static String duration(Duration duration) {
+    public static String duration(Duration duration) {
         if (duration.toDays() >= 2) {
             return duration.toDays() + " days";
         }
@@ -38,25 +38,25 @@ final class Words {
     }
 
     /** For example {@code 1 move} or {@code 1,200 moves}. */
-    static String count(long count, String noun) {
+    public static String count(long count, String noun) {
         String plural = noun.endsWith("s") ? noun + "es" : noun + "s";
         return number(count) + " " + (count == 1 ? noun : plural);
     }
 
-    static String number(long number) {
+    public static String number(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    static String decimal(double number) {
+    public static String decimal(double number) {
         return String.format(Locale.ROOT, "%,.1f", number);
     }
 
     /** Rounds to two significant digits. */
-    static String significant(double number) {
+    public static String significant(double number) {
         return new BigDecimal(number, new MathContext(2)).stripTrailingZeros().toPlainString();
     }
 
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         String text = count(bytes, "byte");
         double amount = bytes / KIBI;
         for (String unit : BYTE_UNITS) {
@@ -69,7 +69,7 @@ final class Words {
     }
 
     /** Ends the text with a full stop, unless it has one. */
-    static String sentence(String text) {
+    public static String sentence(String text) {
         return text.endsWith(".") ? text : text + ".";
     }
 }

@@ -19,16 +19,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A deployment with the partitions eu-1 and us-1, and records of it. */
-final class Samples {
+public final class Samples {
 
-    static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
-    static final PartitionId EU = new PartitionId("eu-1");
+    public static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+    public static final PartitionId EU = new PartitionId("eu-1");
     static final PartitionId US = new PartitionId("us-1");
 
     private Samples() {}
 
     /** Nothing listens on these ports, and unit tests do not connect. */
-    static ConfigurationDocument document() {
+    public static ConfigurationDocument document() {
         ConfigurationDocument document = ConfigurationDocument.empty(Path.of("."))
                 .set("regions", List.of("eu", "us"))
                 .set("roundTrips.eu.us", Duration.ofMillis(80))
@@ -45,12 +45,12 @@ final class Samples {
         return document;
     }
 
-    static Servers servers(ConfigurationDocument document) {
+    public static Servers servers(ConfigurationDocument document) {
         return new Servers(document.toConfiguration(Map.of()), new Region("eu"));
     }
 
     /** Returns an event of the move of CUSTOMER:cart from eu-1 to us-1, whose id is m-CUSTOMER. */
-    static MigrationEvent.Builder event(String customer, MigrationState state, Instant time) {
+    public static MigrationEvent.Builder event(String customer, MigrationState state, Instant time) {
         return MigrationEvent.newBuilder()
                 .setId(customer + "/" + state)
                 .setMigrationId("m-" + customer)
@@ -69,7 +69,7 @@ final class Samples {
     }
 
     /** Returns the record of the same move. Its deadline is three hours after the time. */
-    static MigrationRecord record(
+    public static MigrationRecord record(
             String customer,
             io.foreshard.core.migration.MigrationState state,
             io.foreshard.core.migration.Verdict verdict,
@@ -94,7 +94,7 @@ final class Samples {
                 new Origin("RUN", "a run of 3 from us"));
     }
 
-    static Control control(ControlEntry.Kind kind, String subject) {
+    public static Control control(ControlEntry.Kind kind, String subject) {
         return Controls.describe(
                 new ControlEntry(
                         kind,

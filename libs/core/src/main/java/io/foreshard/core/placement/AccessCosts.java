@@ -6,24 +6,24 @@ package io.foreshard.core.placement;
  * @param moveMillis event time from the decision to move until the move has happened
  * @param unitMillis how long a client waits for one unit
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") public // never compared
 record AccessCosts(double[][] accesses, double move, long moveMillis, double unitMillis) {
 
-    static AccessCosts of(RegionTable regions, RegionPrices prices, long moveMillis) {
+    public static AccessCosts of(RegionTable regions, RegionPrices prices, long moveMillis) {
         return new AccessCosts(regions.remoteness(prices), prices.move(), moveMillis, prices.unitMillis());
     }
 
     /** Returns the price of one access, by the item's home and the region that the access comes from. */
-    double access(int home, int from) {
+    public double access(int home, int from) {
         return accesses[home][from];
     }
 
     /** Returns the same prices for a move that begins so much later than the access that causes it. */
-    AccessCosts delayedBy(long millis) {
+    public AccessCosts delayedBy(long millis) {
         return new AccessCosts(accesses, move, moveMillis + millis, unitMillis);
     }
 
-    int regions() {
+    public int regions() {
         return accesses.length;
     }
 }

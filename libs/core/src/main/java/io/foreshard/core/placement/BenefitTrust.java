@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * back with a stay are divided by the factor again, as it stands then: it moves slowly, and were they not, it would settle at the square root of
  * the true ratio. Sums in mean round trips. Not thread-safe.
  */
-final class BenefitTrust {
+public final class BenefitTrust {
 
     private static final double FADE = 0.998;
     /** Round trips that were predicted, and saved in the ratio of all regions, before anything was seen. */
@@ -56,14 +56,14 @@ final class BenefitTrust {
     }
 
     /** What to multiply predicted savings of a move to this region by, 0.2 to 2; 1 before anything was seen. */
-    double factor(Region target) {
+    public double factor(Region target) {
         Sums known = regions.get(target);
         double common = all.factor(1);
         return known == null ? common : known.factor(common);
     }
 
     /** Books a stay, or a part of one, that an item was moved to. */
-    void book(Stay stay, RegionPrices prices) {
+    public void book(Stay stay, RegionPrices prices) {
         if (stay.previousOrNull() == null || (stay.moved() && stay.predictedMillis() == 0)) {
             return;
         }
@@ -83,13 +83,13 @@ final class BenefitTrust {
     }
 
     /** Adds what another one has seen. */
-    void add(BenefitTrust other) {
+    public void add(BenefitTrust other) {
         all.add(other.all.predicted, other.all.saved, 1);
         other.regions.forEach((region, sums) ->
                 regions.computeIfAbsent(region, home -> new Sums()).add(sums.predicted, sums.saved, 1));
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         all.writeTo(out);
         out.writeShort(regions.size());
         for (Map.Entry<Region, Sums> region : regions.entrySet()) {
@@ -99,7 +99,7 @@ final class BenefitTrust {
     }
 
     /** @param byRegion whether what is known of single regions follows */
-    void readFrom(DataInput in, boolean byRegion) throws IOException {
+    public void readFrom(DataInput in, boolean byRegion) throws IOException {
         all.readFrom(in);
         for (int left = byRegion ? in.readUnsignedShort() : 0; left > 0; left--) {
             Sums sums = new Sums();

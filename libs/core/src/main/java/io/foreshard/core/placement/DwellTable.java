@@ -10,7 +10,7 @@ import org.apache.commons.math3.stat.StatUtils;
  * runs from elsewhere. Older runs fade. An item's own table is mixed with the population's by giving the latter the weight
  * of a few runs. Not thread-safe.
  */
-final class DwellTable {
+public final class DwellTable {
 
     /** Lower edges of the buckets of run lengths; the last one is open. */
     private static final int[] EDGES = {1, 2, 3, 5, 8, 13, 21, 34, 55, 89, 144, 233};
@@ -20,12 +20,12 @@ final class DwellTable {
     /** The table holds only finished runs, and so misses the longest. One run that grows by this many times its length stands for them. */
     private static final double UNSEEN_RUN_GROWTH = 10;
     /** What an item's older runs keep of their weight with every new one. */
-    static final double ITEM_FADE = 0.98;
+    public static final double ITEM_FADE = 0.98;
 
     private final float[][] ended = new float[2][EDGES.length];
 
     /** Books a finished run. */
-    void add(boolean home, long length, double fade) {
+    public void add(boolean home, long length, double fade) {
         float[] row = ended[home ? 1 : 0];
         for (int i = 0; i < row.length; i++) {
             row[i] *= (float) fade;
@@ -37,7 +37,7 @@ final class DwellTable {
      * Accesses still to come in a run of this length, exceeded with the given probability; 0 if nothing is known of such
      * runs.
      */
-    double remaining(boolean home, long length, double probability, DwellTable population) {
+    public double remaining(boolean home, long length, double probability, DwellTable population) {
         double[] weights = weights(home, length, population);
         double total = StatUtils.sum(weights);
         double tail = 0;
@@ -51,7 +51,7 @@ final class DwellTable {
     }
 
     /** Mean of the accesses still to come in a run of this length. */
-    double meanRemaining(boolean home, long length, DwellTable population) {
+    public double meanRemaining(boolean home, long length, DwellTable population) {
         double[] weights = weights(home, length, population);
         double total = StatUtils.sum(weights);
         double sum = 0;
@@ -85,7 +85,7 @@ final class DwellTable {
         return bucket;
     }
 
-    void addAll(DwellTable other) {
+    public void addAll(DwellTable other) {
         for (int row = 0; row < ended.length; row++) {
             for (int i = 0; i < EDGES.length; i++) {
                 ended[row][i] += other.ended[row][i];
@@ -93,13 +93,13 @@ final class DwellTable {
         }
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         for (float[] row : ended) {
             StateBytes.write(out, row);
         }
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         for (float[] row : ended) {
             StateBytes.read(in, row);
         }

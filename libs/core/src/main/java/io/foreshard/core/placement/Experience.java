@@ -8,7 +8,7 @@ import java.io.IOException;
  * What the items of one price class have shown: what each rule has cost per change of region, when a move has paid, and how long a move takes. It takes about
  * 32 kB, nearly all of it for the regression. Not thread-safe.
  */
-final class Experience {
+public final class Experience {
 
     /** Costs lose 63 % of their weight over this many changes of region. */
     private static final double MEMORY_CHANGES = 3000;
@@ -31,7 +31,7 @@ final class Experience {
     private static final double RELEASED_COST_PER_CHANGE = 4;
 
     /** Predicts what a move costs more than staying, from {@link MoveFeatures}. */
-    final FadingRidge movePrices = new FadingRidge(MoveFeatures.COUNT);
+    public final FadingRidge movePrices = new FadingRidge(MoveFeatures.COUNT);
 
     private final double[] ruleCosts = new double[Rule.ALL.length];
     private double changes;
@@ -39,7 +39,7 @@ final class Experience {
     private double logMoveMillisSum;
 
     /** Books what each rule has paid for one item, and whether that item's accesses have just changed their region. */
-    void book(boolean change, double[] paid) {
+    public void book(boolean change, double[] paid) {
         double kept = change ? 1 - 1 / MEMORY_CHANGES : 1;
         changes = changes * kept + (change ? 1 : 0);
         for (int rule = 0; rule < ruleCosts.length; rule++) {
@@ -47,7 +47,7 @@ final class Experience {
         }
     }
 
-    double costPerChange(Rule rule, double movePrice) {
+    public double costPerChange(Rule rule, double movePrice) {
         double handicap = rule == Rule.AHEAD_BY_HABIT || rule == Rule.FOLLOW_LAST
                 ? 0
                 : PRIOR_CHANGES * HANDICAP_MOVES * movePrice;
@@ -57,18 +57,18 @@ final class Experience {
     }
 
     /** Books how long a move took from its decision until the planner heard of its commit. */
-    void bookMove(long millis) {
+    public void bookMove(long millis) {
         movesTimed = movesTimed * MOVE_TIME_FADE + 1;
         logMoveMillisSum = logMoveMillisSum * MOVE_TIME_FADE + Math.log1p((double) millis);
     }
 
     /** Returns how long a move takes in event time, or 0 before the first one. It is a geometric mean, so a move that an operator held for hours counts little. */
-    long moveMillis() {
+    public long moveMillis() {
         return Math.round(Math.expm1(logMoveMillisSum / Math.max(1, movesTimed)));
     }
 
     /** Adds what another instance has learned. */
-    void add(Experience other) {
+    public void add(Experience other) {
         changes += other.changes;
         movesTimed += other.movesTimed;
         logMoveMillisSum += other.logMoveMillisSum;
@@ -78,7 +78,7 @@ final class Experience {
         movePrices.add(other.movePrices);
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeDouble(changes);
         out.writeDouble(movesTimed);
         out.writeDouble(logMoveMillisSum);
@@ -86,7 +86,7 @@ final class Experience {
         movePrices.writeTo(out);
     }
 
-    void readFrom(DataInput in, StoredRules stored) throws IOException {
+    public void readFrom(DataInput in, StoredRules stored) throws IOException {
         changes = in.readDouble();
         movesTimed = in.readDouble();
         logMoveMillisSum = in.readDouble();
@@ -100,7 +100,7 @@ final class Experience {
     }
 
     /** Reads the costs and times as the releases 0.1 and 0.2 stored them. They did not count changes of region, so their number is estimated. */
-    void readReleasedCosts(DataInput in) throws IOException {
+    public void readReleasedCosts(DataInput in) throws IOException {
         in.readDouble(); // the accesses behind the costs
         movesTimed = in.readDouble();
         logMoveMillisSum = movesTimed * Math.log1p(in.readDouble() / Math.max(1, movesTimed));

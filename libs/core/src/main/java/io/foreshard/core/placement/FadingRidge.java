@@ -10,7 +10,7 @@ import java.io.IOException;
  * the first input is the constant 1 and hardly penalized. Solved again after each example at first, then whenever there are
  * two percent more of them. Memory: half a matrix of {@code inputs²} doubles. Not thread-safe.
  */
-final class FadingRidge {
+public final class FadingRidge {
 
     private static final double FADE = 0.9998;
     private static final double PENALTY = 100;
@@ -27,7 +27,7 @@ final class FadingRidge {
     private double examples;
     private int unsolved;
 
-    FadingRidge(int inputs) {
+    public FadingRidge(int inputs) {
         moments = new double[inputs][];
         for (int i = 0; i < inputs; i++) {
             moments[i] = new double[i + 1];
@@ -119,7 +119,7 @@ final class FadingRidge {
         }
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         unit = in.readDouble();
         examples = in.readDouble();
         unsolved = in.readInt();

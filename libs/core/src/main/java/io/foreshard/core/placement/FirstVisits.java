@@ -12,7 +12,7 @@ import java.util.Arrays;
  * <p>It counts how many of the latest first visits from afar have reached each length. A visit counts as over until its next access arrives, so a burst of such
  * keys is recognized while it lasts. If that is wrong, an item waits for one or two more accesses. Not thread-safe.
  */
-final class FirstVisits {
+public final class FirstVisits {
 
     /** From this length on, the rules alone decide about a visit. The analyzer publishes every length up to this one. */
     private static final int MAX_LENGTH = 3;
@@ -27,12 +27,12 @@ final class FirstVisits {
     private final double[] reached = new double[MAX_LENGTH];
 
     /** Before anything is known, visits are expected to continue. */
-    FirstVisits() {
+    public FirstVisits() {
         Arrays.fill(reached, MEMORY_VISITS);
     }
 
     /** Books the accesses by which a first visit has grown. */
-    void book(Growth growth) {
+    public void book(Growth growth) {
         if (growth.before() == 0) {
             Arrays.setAll(reached, index -> reached[index] * (1 - 1 / MEMORY_VISITS));
         }
@@ -47,7 +47,7 @@ final class FirstVisits {
      * Returns whether it is cheaper to move at some later length than now. Waiting costs each further access with the probability that it comes, and the move
      * only if the visit gets that far.
      */
-    boolean isTooShort(long length, double accessPrice, double movePrice) {
+    public boolean isTooShort(long length, double accessPrice, double movePrice) {
         double waited = 0;
         for (long later = length + 1; later <= MAX_LENGTH; later++) {
             double probability = (reached[(int) later - 1] + PRIOR_VISITS) / (reached[(int) length - 1] + PRIOR_VISITS);
@@ -60,15 +60,15 @@ final class FirstVisits {
     }
 
     /** Takes the mean of both, since the memory has a fixed length. */
-    void add(FirstVisits other) {
+    public void add(FirstVisits other) {
         Arrays.setAll(reached, index -> (reached[index] + other.reached[index]) / 2);
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         StateBytes.write(out, reached);
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         StateBytes.read(in, reached);
     }
 }

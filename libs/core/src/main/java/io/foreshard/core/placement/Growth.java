@@ -8,9 +8,9 @@ package io.foreshard.core.placement;
  * @param fromMillis event time after which they came
  * @param untilMillis event time of the latest one
  */
-record Growth(int region, long before, long after, long fromMillis, long untilMillis) {
+public record Growth(int region, long before, long after, long fromMillis, long untilMillis) {
 
-    long count() {
+    public long count() {
         return after - before;
     }
 

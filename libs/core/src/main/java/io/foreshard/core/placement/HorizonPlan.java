@@ -9,7 +9,7 @@ import org.apache.commons.math3.stat.StatUtils;
  *
  * <p>Time O(slots × regions²).
  */
-final class HorizonPlan {
+public final class HorizonPlan {
 
     /** Share of a move's price that it must save, as far as the plan sees, for the item to be looked at. */
     private static final double WORTH_A_LOOK = 0.25;
@@ -33,7 +33,7 @@ final class HorizonPlan {
     private final long startMillis;
 
     /** A plan over {@value #SLOTS} hours, including the rest of the one under way at the given event time. */
-    HorizonPlan(ExpectedDemand expected, RegionTable table, AccessCosts prices, long startMillis) {
+    public HorizonPlan(ExpectedDemand expected, RegionTable table, AccessCosts prices, long startMillis) {
         this.regions = prices.regions();
         this.moveCost = prices.move();
         this.startMillis = startMillis;
@@ -68,20 +68,20 @@ final class HorizonPlan {
     }
 
     /** Event time at which a slot begins. */
-    long slotStart(int slot) {
+    public long slotStart(int slot) {
         return slot == 0 ? startMillis : (hourOf(startMillis) + slot) * HOUR_MILLIS;
     }
 
-    static long hourOf(long millis) {
+    public static long hourOf(long millis) {
         return Math.floorDiv(millis, HOUR_MILLIS);
     }
 
-    static long endOfHour(long millis) {
+    public static long endOfHour(long millis) {
         return (hourOf(millis) + 1) * HOUR_MILLIS;
     }
 
     /** The first slot in which at least half an access, or the most that any slot has, is expected from a region. */
-    int arrivalSlot(int region) {
+    public int arrivalSlot(int region) {
         double most = StatUtils.max(demand, region * SLOTS, SLOTS);
         double enough = Math.min(0.5, most);
         for (int slot = 0; slot < SLOTS; slot++) {
@@ -93,12 +93,12 @@ final class HorizonPlan {
     }
 
     /** Accesses expected from a region in the first slots. */
-    double expected(int region, int slots) {
+    public double expected(int region, int slots) {
         return StatUtils.sum(demand, region * SLOTS, slots);
     }
 
     /** Returns which share of the accesses of the first slot is expected from a region; 0 if none are expected at all. */
-    double shareOfFirstHour(int region) {
+    public double shareOfFirstHour(int region) {
         double all = 0;
         for (int each = 0; each < regions; each++) {
             all += demand[each * SLOTS];
@@ -107,12 +107,12 @@ final class HorizonPlan {
     }
 
     /** Where being from the first slot on is cheapest. */
-    int cheapest() {
+    public int cheapest() {
         return cheapest(0);
     }
 
     /** What a move now is expected to save over staying for this slot and continuing at the lowest cost from there. */
-    double advantage(int home, int target) {
+    public double advantage(int home, int target) {
         return remaining[home] - remaining[target] - moveCost;
     }
 
@@ -120,7 +120,7 @@ final class HorizonPlan {
      * Slots from now on in which no move from any of the given places comes near to paying; at most half of all,
      * since the last ones have too little future in them.
      */
-    int quietSlots(boolean[] occupied) {
+    public int quietSlots(boolean[] occupied) {
         int slot = 1;
         while (slot < SLOTS / 2 && isQuiet(slot, occupied)) {
             slot++;
@@ -139,7 +139,7 @@ final class HorizonPlan {
     }
 
     /** Slots that the cheapest way stays at the target, counted from the first. */
-    int stay(int target) {
+    public int stay(int target) {
         for (int slot = 1; slot < SLOTS; slot++) {
             if (least(slot) + moveCost < remaining[at(slot, target)] - 1e-9) {
                 return slot;
@@ -149,7 +149,7 @@ final class HorizonPlan {
     }
 
     /** Expected cost of being at one place for the first slots. */
-    double costOfBeing(int home, int firstSlots) {
+    public double costOfBeing(int home, int firstSlots) {
         return StatUtils.sum(slotCosts, home * SLOTS, firstSlots);
     }
 

@@ -24,7 +24,7 @@ public final class ItemPlacement {
 
     private static final long DAY_MILLIS = 86_400_000;
 
-    static final long NEVER = Long.MIN_VALUE / 4;
+    public static final long NEVER = Long.MIN_VALUE / 4;
 
     private static final int VERSION = 7;
 
@@ -40,8 +40,8 @@ public final class ItemPlacement {
     private ExpectedDemand demand = ExpectedDemand.NONE;
 
     final RegionTable regions = new RegionTable();
-    final VirtualPlacements virtual = new VirtualPlacements();
-    final RunProgress run = new RunProgress();
+    public final VirtualPlacements virtual = new VirtualPlacements();
+    public final RunProgress run = new RunProgress();
     final ItemPrice price = new ItemPrice();
     final MoveState moves = new MoveState();
     final StayReasons reasons = new StayReasons();

@@ -8,10 +8,10 @@ import java.io.IOException;
  * What is known about the prices of one item: how many round trips a remote access was measured to take, and how many bytes its last move has copied. Both
  * change how many remote accesses a move is worth. Not thread-safe.
  */
-final class ItemPrice {
+public final class ItemPrice {
 
     /** The class of the items for which a move is worth about as many remote accesses as is configured. */
-    static final int CONFIGURED_CLASS = 0;
+    public static final int CONFIGURED_CLASS = 0;
 
     /** From one class to the next, a move is worth three times as many accesses. */
     private static final double LOG_CLASS_RATIO = Math.log(3);
@@ -26,25 +26,25 @@ final class ItemPrice {
     private long bytes;
     private int priceClass = CONFIGURED_CLASS;
 
-    void measureAccess(double roundTrips) {
+    public void measureAccess(double roundTrips) {
         roundTripsPerAccess = (float) roundTrips;
     }
 
-    void measureSize(long copiedBytes) {
+    public void measureSize(long copiedBytes) {
         bytes = copiedBytes;
     }
 
     /** Returns the configured prices, adjusted to this item. */
-    RegionPrices apply(RegionPrices configured, double moveCostPerMiB) {
+    public RegionPrices apply(RegionPrices configured, double moveCostPerMiB) {
         return configured.forItem(roundTripsPerAccess, moveCostPerMiB * bytes / BYTES_PER_MIB);
     }
 
-    int priceClass() {
+    public int priceClass() {
         return priceClass;
     }
 
     /** Puts the item into the class of its own price, and returns whether that is another class than before. */
-    boolean reclassify(RegionPrices configured, RegionPrices own) {
+    public boolean reclassify(RegionPrices configured, RegionPrices own) {
         double exact = Math.min(MAX_CLASS, Math.log(own.move() / configured.move()) / LOG_CLASS_RATIO);
         if (Math.abs(exact - priceClass) <= CLASS_HYSTERESIS) {
             return false;
@@ -53,13 +53,13 @@ final class ItemPrice {
         return true;
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeFloat(roundTripsPerAccess);
         out.writeLong(bytes);
         out.writeByte(priceClass);
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         roundTripsPerAccess = in.readFloat();
         bytes = in.readLong();
         priceClass = in.readByte();

@@ -15,7 +15,7 @@ import java.util.List;
  * ({@link Comparison}). The difference of their costs teaches {@link Experience#movePrices}. This is policy iteration with rollouts (Bertsekas, Tsitsiklis and
  * Wu 1997), done online and on the accesses that happened anyway. Not thread-safe.
  */
-final class LearnedRule {
+public final class LearnedRule {
 
     private static final int MAX_COMPARISONS = 16;
 
@@ -29,24 +29,24 @@ final class LearnedRule {
     /** A move must be expected to save this share of its price. */
     private static final double WORTHWHILE = 0.05;
 
-    final MoveInputs moveInputs = new MoveInputs();
+    public final MoveInputs moveInputs = new MoveInputs();
 
     private final List<Comparison> comparisons = new ArrayList<>();
 
     /** An index is given to another region. */
-    void forget(int region, int replacement) {
+    public void forget(int region, int replacement) {
         moveInputs.forget(region);
         comparisons.forEach(comparison -> comparison.forget(region, replacement));
         comparisons.removeIf(Comparison::isOver);
     }
 
     /** Drops the comparisons that were begun under another price. */
-    void restart() {
+    public void restart() {
         comparisons.clear();
     }
 
     /** Books the accesses by which a run has grown. */
-    void book(Growth growth, AccessCosts prices, Experience shared) {
+    public void book(Growth growth, AccessCosts prices, Experience shared) {
         moveInputs.grow(growth);
         comparisons.forEach(comparison -> comparison.serve(growth, prices));
         learn(shared);
@@ -64,7 +64,7 @@ final class LearnedRule {
     }
 
     /** Returns where the rule has the item after the latest record of its run, and opens the comparisons that this situation allows. */
-    int decide(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
+    public int decide(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
         int place = item.virtual.track(Rule.LEARNED).place();
         Choice choice = new Choice(item, plan, prices, shared);
         comparisons.forEach(comparison -> comparison.follow(choice::next, prices.move()));
@@ -132,7 +132,7 @@ final class LearnedRule {
         }
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         moveInputs.writeTo(out);
         out.writeByte(comparisons.size());
         for (Comparison comparison : comparisons) {
@@ -141,7 +141,7 @@ final class LearnedRule {
     }
 
     /** @param released whether it is in the format of the releases 0.1 and 0.2, whose comparisons of moves between accesses are dropped */
-    void readFrom(DataInput in, boolean released) throws IOException {
+    public void readFrom(DataInput in, boolean released) throws IOException {
         moveInputs.readFrom(in, released);
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             boolean betweenAccesses = released && in.readBoolean();

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
  * What the price of a move is learned from: its {@link MoveInputs} and random rectifiers of them (random features: Rahimi and Recht 2008), which see
  * how inputs act together. Pure functions.
  */
-final class MoveFeatures {
+public final class MoveFeatures {
 
     private static final int RECTIFIERS = 60;
     private static final double SPREAD = 0.4;
@@ -15,7 +15,7 @@ final class MoveFeatures {
     /** By input, so that all rectifiers are added up side by side. */
     private static final double[][] DIRECTIONS = directions();
 
-    static final int COUNT = MoveInputs.COUNT + RECTIFIERS;
+    public static final int COUNT = MoveInputs.COUNT + RECTIFIERS;
 
     private MoveFeatures() {}
 

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * Describes the situation in which a run of one item may be followed, as numbers of order 1. It also remembers what nothing else needs: the item's finished
  * runs, the pace of its accesses, and how its earlier comparisons came out. Not thread-safe.
  */
-final class MoveInputs {
+public final class MoveInputs {
 
     /** Numbers of one move. */
     static final int COUNT = 26;
@@ -51,7 +51,7 @@ final class MoveInputs {
     }
 
     /** A run is over. */
-    void endRun(int region, long length, long endMillis) {
+    public void endRun(int region, long length, long endMillis) {
         runs[region]++;
         logLengths[region] += (float) Math.log1p((double) length);
         ends[region] = endMillis;
@@ -77,7 +77,7 @@ final class MoveInputs {
         outcomeSum = outcomeSum * OUTCOME_FADE + difference;
     }
 
-    boolean hasFinishedRun() {
+    public boolean hasFinishedRun() {
         return changes > 0;
     }
 

@@ -75,7 +75,7 @@ public final class RegionPrices {
     }
 
     /** Returns how long a client waits for one unit of these prices. */
-    double unitMillis() {
+    public double unitMillis() {
         return meanRoundTripMillis * roundTripsPerAccess;
     }
 
@@ -97,7 +97,7 @@ public final class RegionPrices {
     }
 
     /** Continues from {@link OfflineOptimum#costs}, or starts over if the number of regions has changed. */
-    OfflineOptimum resume(double[] costs, Region start) {
+    public OfflineOptimum resume(double[] costs, Region start) {
         return costs.length == accesses.length ? OfflineOptimum.resume(costs, move) : optimumFrom(start);
     }
 

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The regions one item is asked for from, by a small index. Holds at most {@link #CAPACITY}; beyond that the longest
  * unused one gives up its index. Not thread-safe.
  */
-final class RegionTable {
+public final class RegionTable {
 
     /** Most regions followed for one item. */
-    static final int CAPACITY = 8;
+    public static final int CAPACITY = 8;
 
     private final Region[] regions = new Region[CAPACITY];
     private final long[] lastUsed = new long[CAPACITY];
@@ -25,18 +25,18 @@ final class RegionTable {
 
     private @Nullable RegionPrices remotenessFrom;
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    Region region(int index) {
+    public Region region(int index) {
         if (index < 0 || index >= size) {
             throw new IndexOutOfBoundsException("region " + index + " of " + size);
         }
         return regions[index];
     }
 
-    OptionalInt indexOf(Region region) {
+    public OptionalInt indexOf(Region region) {
         for (int i = 0; i < size; i++) {
             if (regions[i].equals(region)) {
                 return OptionalInt.of(i);
@@ -46,11 +46,11 @@ final class RegionTable {
     }
 
     /** The index to use for a region; {@link #size()} or a victim's if it is new, then {@link #put} it. */
-    int slotFor(Region region, int keep) {
+    public int slotFor(Region region, int keep) {
         return indexOf(region).orElseGet(() -> size < CAPACITY ? size : leastRecentlyUsed(keep));
     }
 
-    void put(int index, Region region, long nowMillis) {
+    public void put(int index, Region region, long nowMillis) {
         if (index >= size || !regions[index].equals(region)) {
             remoteness = null;
         }
@@ -76,7 +76,7 @@ final class RegionTable {
     }
 
     /** Regions used since the given time. */
-    int usedSince(long millis) {
+    public int usedSince(long millis) {
         int used = 0;
         for (int i = 0; i < size; i++) {
             used += lastUsed[i] >= millis ? 1 : 0;
@@ -94,7 +94,7 @@ final class RegionTable {
         return oldest;
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeByte(size);
         for (int i = 0; i < size; i++) {
             out.writeUTF(regions[i].name());
@@ -102,7 +102,7 @@ final class RegionTable {
         }
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         int stored = in.readUnsignedByte();
         for (int i = 0; i < stored; i++) {
             put(i, new Region(in.readUTF()), in.readLong());

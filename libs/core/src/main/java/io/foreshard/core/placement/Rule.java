@@ -8,7 +8,7 @@ import io.foreshard.core.mobility.Run;
  * <p>Most rules follow a run of accesses once it is long enough. That length is the rule's patience. Some rules are quicker to return to the region that uses
  * the item most than to leave it, and some also move ahead of accesses, by the forecast.
  */
-enum Rule {
+public enum Rule {
     /** Items start with this rule. Until a habit has repeated, it does the same as the next one. */
     AHEAD_BY_HABIT(0, 1, 1, Foresight.BY_HABIT),
     FOLLOW_LAST(1, 1, 1, Foresight.NONE),
@@ -22,7 +22,7 @@ enum Rule {
     PLAN_OR_5(7, 5, 5, Foresight.BY_PLAN);
 
     /** When a rule moves ahead of accesses. */
-    enum Foresight {
+    public enum Foresight {
         NONE,
         /** In a pause after which the item has regularly changed its region, see {@link Timetable}. */
         BY_HABIT,
@@ -32,10 +32,10 @@ enum Rule {
         BY_PLAN
     }
 
-    static final Rule[] ALL = values();
+    public static final Rule[] ALL = values();
 
     /** The patience of a rule that never follows by counting. */
-    static final long ENDLESS = Long.MAX_VALUE;
+    public static final long ENDLESS = Long.MAX_VALUE;
 
     /** The lengths above suit a move of this price, in remote accesses. For a higher price they grow in proportion. */
     private static final double USUAL_MOVE_PRICE = 3;
@@ -53,11 +53,11 @@ enum Rule {
     }
 
     /** Returns the rule's position in {@link #ALL} and in stored state. */
-    int index() {
+    public int index() {
         return index;
     }
 
-    Foresight foresight() {
+    public Foresight foresight() {
         return foresight;
     }
 
@@ -66,7 +66,7 @@ enum Rule {
      *
      * @param toMainRegion whether the run comes from the region that uses the item most
      */
-    long patience(boolean toMainRegion, double movePrice) {
+    public long patience(boolean toMainRegion, double movePrice) {
         if (away == 0) {
             return ENDLESS;
         }
@@ -77,7 +77,7 @@ enum Rule {
     }
 
     /** Describes the rule to an operator. */
-    String describe(double movePrice) {
+    public String describe(double movePrice) {
         if (away == 0) {
             return this == LEARNED
                     ? "follow where that has paid in similar situations"

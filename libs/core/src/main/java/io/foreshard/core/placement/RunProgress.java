@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /** How much of an item's runs has been taken in already, so that repeats and gaps in the records do no harm. */
-final class RunProgress {
+public final class RunProgress {
 
     private static final int NONE = 255;
 
@@ -21,7 +21,7 @@ final class RunProgress {
     }
 
     /** Index of the region of the current run; only if {@link #known}. */
-    int region() {
+    public int region() {
         return region;
     }
 
@@ -29,15 +29,15 @@ final class RunProgress {
         return region == index;
     }
 
-    long startMillis() {
+    public long startMillis() {
         return startMillis;
     }
 
-    long lastMillis() {
+    public long lastMillis() {
         return lastMillis;
     }
 
-    long length() {
+    public long length() {
         return length;
     }
 

@@ -12,20 +12,20 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /** How the parts of the planner's state are written and read. Stateless. */
-final class StateBytes {
+public final class StateBytes {
 
     private StateBytes() {}
 
-    interface Writer {
+    public interface Writer {
         void writeTo(DataOutput out) throws IOException;
     }
 
-    interface Reader<T> {
+    public interface Reader<T> {
         T readFrom(DataInput in, int version) throws IOException;
     }
 
     /** The version, then the state. */
-    static byte[] pack(int version, Writer state) {
+    public static byte[] pack(int version, Writer state) {
         ByteArrayOutputStream bytes = new UnlockedStreams.Output(2048);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(version);
@@ -37,7 +37,7 @@ final class StateBytes {
     }
 
     /** @throws IllegalArgumentException if the bytes are cut off, or their version is outside of the given ones */
-    static <T> T unpack(byte[] bytes, String name, int minVersion, int maxVersion, Reader<T> state) {
+    public static <T> T unpack(byte[] bytes, String name, int minVersion, int maxVersion, Reader<T> state) {
         try (DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes))) {
             int version = in.readUnsignedByte();
             if (version < minVersion || version > maxVersion) {
@@ -49,41 +49,41 @@ final class StateBytes {
         }
     }
 
-    static void write(DataOutput out, float[] values) throws IOException {
+    public static void write(DataOutput out, float[] values) throws IOException {
         for (float value : values) {
             out.writeFloat(value);
         }
     }
 
-    static void write(DataOutput out, double[] values) throws IOException {
+    public static void write(DataOutput out, double[] values) throws IOException {
         for (double value : values) {
             out.writeDouble(value);
         }
     }
 
     /** Fills the array and returns it. */
-    static float[] read(DataInput in, float[] values) throws IOException {
+    public static float[] read(DataInput in, float[] values) throws IOException {
         for (int i = 0; i < values.length; i++) {
             values[i] = in.readFloat();
         }
         return values;
     }
 
-    static double[] read(DataInput in, double[] values) throws IOException {
+    public static double[] read(DataInput in, double[] values) throws IOException {
         for (int i = 0; i < values.length; i++) {
             values[i] = in.readDouble();
         }
         return values;
     }
 
-    static void writeOptional(DataOutput out, @Nullable Region region) throws IOException {
+    public static void writeOptional(DataOutput out, @Nullable Region region) throws IOException {
         out.writeBoolean(region != null);
         if (region != null) {
             out.writeUTF(region.name());
         }
     }
 
-    static @Nullable Region readOptional(DataInput in) throws IOException {
+    public static @Nullable Region readOptional(DataInput in) throws IOException {
         return in.readBoolean() ? new Region(in.readUTF()) : null;
     }
 }

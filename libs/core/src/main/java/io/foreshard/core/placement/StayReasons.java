@@ -5,7 +5,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /** Remembers which reason for staying was last published for one item, so that a reason is published when it changes and not at every access. Not thread-safe. */
-final class StayReasons {
+public final class StayReasons {
 
     /** The reason of an item that several regions use at once can change many times per second. */
     static final long MIN_INTERVAL_MILLIS = 60_000;
@@ -18,37 +18,37 @@ final class StayReasons {
     private long publishedMillis = ItemPlacement.NEVER;
 
     /** @param key the reason without the figures that change with every access */
-    boolean isNews(String key) {
+    public boolean isNews(String key) {
         return key.hashCode() != published;
     }
 
     /** Returns the event time from which another reason may be published. */
-    long nextMillis() {
+    public long nextMillis() {
         return publishedMillis + MIN_INTERVAL_MILLIS;
     }
 
-    void publish(String key, long nowMillis) {
+    public void publish(String key, long nowMillis) {
         published = key.hashCode();
         publishedMillis = nowMillis;
     }
 
     /** The published reason no longer holds, or it did not get out. */
-    void clear() {
+    public void clear() {
         published = NONE;
     }
 
     /** Makes any reason news that may be published at once. */
-    void reset() {
+    public void reset() {
         published = NONE;
         publishedMillis = ItemPlacement.NEVER;
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeInt(published);
         out.writeLong(publishedMillis);
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         published = in.readInt();
         publishedMillis = in.readLong();
     }

@@ -17,19 +17,19 @@ import java.util.List;
  *
  * @param slots one for each stored rule
  */
-record StoredRules(List<Slot> slots) {
+public record StoredRules(List<Slot> slots) {
 
     /**
      * @param rule the stored rule, or the one that takes its place
      * @param retired whether the stored rule is gone, so that its figures are dropped
      */
-    record Slot(Rule rule, boolean retired) {}
+    public record Slot(Rule rule, boolean retired) {}
 
-    static final StoredRules CURRENT =
+    public static final StoredRules CURRENT =
             new StoredRules(Arrays.stream(Rule.ALL).map(StoredRules::kept).toList());
 
     /** Release 0.3 had fourteen rules. For the releases before it, see {@link ReleasedRules}. */
-    static final StoredRules FOURTEEN = new StoredRules(List.of(
+    public static final StoredRules FOURTEEN = new StoredRules(List.of(
             kept(AHEAD_BY_HABIT),
             kept(FOLLOW_LAST),
             replacedBy(HOME_1_AWAY_3), // two in a row

@@ -15,7 +15,7 @@ import java.util.Optional;
  * <p>The forecast counts accesses per hour, and needs many weeks to separate a commuter's days from the chance in its sessions. The order of regions around a
  * pause repeats much sooner. During such a pause a move costs nobody anything, so it need not be timed exactly. Not thread-safe.
  */
-final class Timetable {
+public final class Timetable {
 
     private static final int MAX_PAUSES = 16;
 
@@ -35,9 +35,9 @@ final class Timetable {
     private record Period(long millis, int repeats) {}
 
     /** A time without accesses, between the last one from one region and the first one from another. */
-    record Pause(int from, int to, long beginMillis, long endMillis) {
+    public record Pause(int from, int to, long beginMillis, long endMillis) {
 
-        long departureMillis() {
+        public long departureMillis() {
             return beginMillis + Math.round(DEPARTURE_SHARE * (endMillis - beginMillis));
         }
 
@@ -56,7 +56,7 @@ final class Timetable {
         }
     }
 
-    void add(Pause pause) {
+    public void add(Pause pause) {
         if (pause.from() != pause.to() && pause.isLong()) {
             pauses.add(pause);
             if (pauses.size() > MAX_PAUSES) {
@@ -66,7 +66,7 @@ final class Timetable {
     }
 
     /** Returns the next expected pause after which accesses leave a region, among those that are not over and whose departure follows the latest access. */
-    Optional<Pause> next(int from, long lastAccessMillis, long nowMillis) {
+    public Optional<Pause> next(int from, long lastAccessMillis, long nowMillis) {
         List<Pause> expected = new ArrayList<>(0);
         for (Period period : PERIODS) {
             for (Pause latest : pauses) {
@@ -94,11 +94,11 @@ final class Timetable {
     }
 
     /** An index is given to another region. */
-    void forget(int region) {
+    public void forget(int region) {
         pauses.removeIf(pause -> pause.from() == region || pause.to() == region);
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         out.writeByte(pauses.size());
         for (Pause pause : pauses) {
             out.writeByte(pause.from());
@@ -108,7 +108,7 @@ final class Timetable {
         }
     }
 
-    void readFrom(DataInput in) throws IOException {
+    public void readFrom(DataInput in) throws IOException {
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             pauses.add(new Pause(in.readUnsignedByte(), in.readUnsignedByte(), in.readLong(), in.readLong()));
         }

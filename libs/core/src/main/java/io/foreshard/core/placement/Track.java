@@ -8,7 +8,7 @@ import java.io.IOException;
  * Where one item is under one rule. A virtual move takes as long as a real one, and the accesses during it are served at the old place. Places are indexes of
  * the item's {@link RegionTable}; every track begins at index 0, the item's first home. Not thread-safe.
  */
-final class Track {
+public final class Track {
 
     private int place;
     private int before;
@@ -25,12 +25,12 @@ final class Track {
     private float unpaid;
 
     /** Returns where the track is, or where it is moving. */
-    int place() {
+    public int place() {
         return place;
     }
 
     /** Returns whether the track went to its place ahead of accesses, and none has come from there since. */
-    boolean isAhead() {
+    public boolean isAhead() {
         return ahead;
     }
 

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * <p>A rule can only gain or lose when accesses change their region. Experience is therefore counted in such changes, and neither in accesses nor in time, so
  * the election works alike for one access per week and for a hundred per second. Costs are in remote accesses. Not thread-safe.
  */
-final class VirtualPlacements {
+public final class VirtualPlacements {
 
     /** The experience of all items counts as much as this many changes of the item itself. */
     private static final double SHARED_WEIGHT_CHANGES = 30;
@@ -61,19 +61,19 @@ final class VirtualPlacements {
     /** Whether the item has a forecast. It has none while old logs are read. */
     private boolean foreseen;
 
-    VirtualPlacements() {
+    public VirtualPlacements() {
         Arrays.setAll(tracks, rule -> new Track());
     }
 
-    Track track(Rule rule) {
+    public Track track(Rule rule) {
         return tracks[rule.index()];
     }
 
-    void foresee(boolean hasForecast) {
+    public void foresee(boolean hasForecast) {
         foreseen = hasForecast;
     }
 
-    void holdBack(boolean held) {
+    public void holdBack(boolean held) {
         heldBack = held;
     }
 
@@ -84,7 +84,7 @@ final class VirtualPlacements {
      * in nothing but its timing, so the item's own record is enough to judge it. While such a rule is ahead of accesses, it leads if it has been cheaper for this
      * item than both that and the elected rule.
      */
-    Rule leader() {
+    public Rule leader() {
         if (guard.isUp()) {
             return Rule.WORK_FUNCTION;
         }
@@ -104,12 +104,12 @@ final class VirtualPlacements {
     }
 
     /** Returns what the item would recently have saved if it had been in a region instead of its home. */
-    double missedAt(int region) {
+    public double missedAt(int region) {
         return missed[region];
     }
 
     /** Returns the region that uses the item most. */
-    int mainRegion() {
+    public int mainRegion() {
         int best = 0;
         for (int region = 1; region < visits.length; region++) {
             best = visits[region] > visits[best] ? region : best;
@@ -121,7 +121,7 @@ final class VirtualPlacements {
         return visits[region];
     }
 
-    double visits() {
+    public double visits() {
         double sum = 0;
         for (float count : visits) {
             sum += count;
@@ -130,12 +130,12 @@ final class VirtualPlacements {
     }
 
     /** Returns whether what happens to the item now may teach the other items. */
-    boolean teaches() {
+    public boolean teaches() {
         return changesInHour <= MAX_SHARED_CHANGES_PER_HOUR;
     }
 
     /** Marks the regions in which a rule that goes by the forecast has the item. */
-    boolean[] placesByForecast() {
+    public boolean[] placesByForecast() {
         boolean[] occupied = new boolean[RegionTable.CAPACITY];
         for (Rule rule : Rule.ALL) {
             occupied[track(rule).place()] |=
@@ -145,7 +145,7 @@ final class VirtualPlacements {
     }
 
     /** Books the accesses by which a run has grown. They lie within one hour. */
-    void book(Growth growth, AccessCosts prices, Experience shared) {
+    public void book(Growth growth, AccessCosts prices, Experience shared) {
         int region = growth.region();
         boolean first = bookedMillis == ItemPlacement.NEVER;
         boolean change = growth.before() == 0 && (!first || region != actual.place());
@@ -246,7 +246,7 @@ final class VirtualPlacements {
      * @param inUse the region that has used the item within the plan's first hour, or -1. No rule leaves it, because the forecast may not know that visit yet.
      * @param confidence the least share of the coming hour's accesses that counts as sure
      */
-    void anticipate(HorizonPlan plan, int inUse, double confidence, long nowMillis, AccessCosts prices) {
+    public void anticipate(HorizonPlan plan, int inUse, double confidence, long nowMillis, AccessCosts prices) {
         int target = plan.cheapest();
         // Against following the first access, moving ahead gains that access if it is right, and loses two moves and
         // one access if it is wrong.
@@ -262,12 +262,12 @@ final class VirtualPlacements {
         }
     }
 
-    void moveAhead(Rule rule, int target, long nowMillis, AccessCosts prices) {
+    public void moveAhead(Rule rule, int target, long nowMillis, AccessCosts prices) {
         track(rule).moveAhead(target, nowMillis, bookedMillis, prices);
     }
 
     /** Moves a rule's track, unless it is there already. */
-    void move(Rule rule, int target, long nowMillis, AccessCosts prices, Experience shared) {
+    public void move(Rule rule, int target, long nowMillis, AccessCosts prices, Experience shared) {
         if (track(rule).place() != target) {
             track(rule).move(target, nowMillis + prices.moveMillis(), bookedMillis);
             double[] paid = new double[RULES];
@@ -278,7 +278,7 @@ final class VirtualPlacements {
     }
 
     /** The item has really moved, for whatever reason. Only new accesses or a new decision of the plan can move it again. */
-    void moved(int home, long nowMillis, AccessCosts prices) {
+    public void moved(int home, long nowMillis, AccessCosts prices) {
         if (home != actual.place()) {
             actual.move(home, nowMillis, bookedMillis);
             guard.book(prices.move(), 0, prices);
@@ -326,14 +326,14 @@ final class VirtualPlacements {
     }
 
     /** The item's price has changed so much that its past costs say nothing about the rules any more. */
-    void restart(AccessCosts prices, Experience shared) {
+    public void restart(AccessCosts prices, Experience shared) {
         Arrays.fill(costs, 0);
         Arrays.fill(reserves, 0);
         elect(prices, shared);
     }
 
     /** An index is given to another region, so whatever was there is taken to be at the replacement. */
-    void forget(int region, int replacement) {
+    public void forget(int region, int replacement) {
         Arrays.stream(tracks).forEach(track -> track.forget(region, replacement));
         actual.forget(region, replacement);
         visits[region] = 0;
@@ -341,7 +341,7 @@ final class VirtualPlacements {
         work.forget(region);
     }
 
-    void writeTo(DataOutput out) throws IOException {
+    public void writeTo(DataOutput out) throws IOException {
         for (Track track : tracks) {
             track.writeTo(out);
         }
@@ -359,7 +359,7 @@ final class VirtualPlacements {
         out.writeBoolean(heldBack);
     }
 
-    void readFrom(DataInput in, StoredRules stored) throws IOException {
+    public void readFrom(DataInput in, StoredRules stored) throws IOException {
         for (StoredRules.Slot slot : stored.slots()) {
             (slot.retired() ? new Track() : track(slot.rule())).readFrom(in);
         }
@@ -387,7 +387,7 @@ final class VirtualPlacements {
     }
 
     /** Reads the format of the releases 0.1 and 0.2. */
-    void readReleased(DataInput in, int home) throws IOException {
+    public void readReleased(DataInput in, int home) throws IOException {
         int[] places = ReleasedRules.readPlaces(in);
         float[] releasedCosts = StateBytes.read(in, new float[ReleasedRules.COUNT]);
         for (Rule rule : Rule.ALL) {

@@ -15,16 +15,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Three regions with a partition each, and one item whose accesses are turned into runs as the analyzer does. */
-final class Fixture {
+public final class Fixture {
 
-    static final Region EU = new Region("eu");
-    static final Region US = new Region("us");
-    static final Region AP = new Region("ap");
-    static final Instant START = Instant.parse("2026-01-05T00:00:00Z");
+    public static final Region EU = new Region("eu");
+    public static final Region US = new Region("us");
+    public static final Region AP = new Region("ap");
+    public static final Instant START = Instant.parse("2026-01-05T00:00:00Z");
     static final ItemId ITEM = new ItemId("c1", "doc");
 
     /** The shipped defaults. */
-    static final PlacementSettings SETTINGS = new PlacementSettings(
+    public static final PlacementSettings SETTINGS = new PlacementSettings(
             PlacementSettings.Rules.ADAPTIVE,
             0.02,
             0.8,
@@ -36,7 +36,7 @@ final class Fixture {
             Duration.ofHours(2),
             Duration.ofMinutes(15));
 
-    final Topology topology = new Topology(
+    public final Topology topology = new Topology(
             List.of(EU, US, AP),
             Map.of(
                     EU, Map.of(US, Duration.ofMillis(80), AP, Duration.ofMillis(140)),
@@ -60,7 +60,7 @@ final class Fixture {
     private RunObservation.@Nullable PreviousRun previous;
     private Instant tickedUntil = START;
 
-    Fixture(PlacementSettings settings) {
+    public Fixture(PlacementSettings settings) {
         this(settings, 0);
     }
 
@@ -69,7 +69,7 @@ final class Fixture {
         decider = PlacementDecider.of(settings, constraints, population);
     }
 
-    static PartitionId partition(Region region) {
+    public static PartitionId partition(Region region) {
         return new PartitionId(region + "-1");
     }
 

@@ -42,7 +42,7 @@ public final class ControlKeys {
     private static final String HOLD = "hold/";
     private static final String CANCEL = "cancel/";
     private static final String DRAIN = "drain/";
-    static final String EVACUATE = "evacuate/";
+    public static final String EVACUATE = "evacuate/";
     private static final String LIMIT = "limit/";
     private static final Map<String, ControlEntry.Kind> KINDS = Map.of(
             PAUSE_ALL, ControlEntry.Kind.PAUSE_ALL,
@@ -280,7 +280,7 @@ public final class ControlKeys {
     }
 
     /** The keys of what is set for the items of one customer. */
-    List<String> keysOf(String customerId) {
+    public List<String> keysOf(String customerId) {
         return Stream.of(PAUSE_ITEM, HOLD, CANCEL)
                 .flatMap(kind -> client.list(prefix + kind + customerId + ":").stream())
                 .map(stored -> Keys.text(stored.getKey()))

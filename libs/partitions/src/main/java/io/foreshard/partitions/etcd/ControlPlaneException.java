@@ -14,7 +14,7 @@ public final class ControlPlaneException extends RuntimeException {
         this.code = code;
     }
 
-    ControlPlaneException(Code code, String message) {
+    public ControlPlaneException(Code code, String message) {
         this(code, message, null);
     }
 

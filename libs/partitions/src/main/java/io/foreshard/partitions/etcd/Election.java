@@ -91,7 +91,7 @@ public final class Election implements Leadership {
     }
 
     /** True in a transaction only while this term lasts. */
-    Cmp holds() {
+    public Cmp holds() {
         return holds(won);
     }
 

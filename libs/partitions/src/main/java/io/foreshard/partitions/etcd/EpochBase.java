@@ -11,19 +11,19 @@ import java.util.Optional;
  * @param value added to the revision
  * @param modRevision of the key that holds it; 0 if there is none
  */
-record EpochBase(long value, long modRevision, String key) {
+public record EpochBase(long value, long modRevision, String key) {
 
-    static EpochBase read(EtcdClient client) {
+    public static EpochBase read(EtcdClient client) {
         String key = client.keys().epochFloor();
         return of(key, client.find(key));
     }
 
-    static EpochBase of(String key, Optional<KeyValue> stored) {
+    public static EpochBase of(String key, Optional<KeyValue> stored) {
         return stored.map(entry -> new EpochBase(Json.number(entry, "base"), entry.getModRevision(), key))
                 .orElse(new EpochBase(0, 0, key));
     }
 
-    Cmp unchanged() {
+    public Cmp unchanged() {
         return Ops.unchanged(key, modRevision);
     }
 }

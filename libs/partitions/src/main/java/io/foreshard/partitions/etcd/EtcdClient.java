@@ -103,44 +103,44 @@ public final class EtcdClient implements AutoCloseable {
                 .getRevision();
     }
 
-    EtcdOptions options() {
+    public EtcdOptions options() {
         return options;
     }
 
-    Keys keys() {
+    public Keys keys() {
         return keys;
     }
 
-    CompletableFuture<GetResponse> get(String key, GetOption option) {
+    public CompletableFuture<GetResponse> get(String key, GetOption option) {
         return get(Keys.bytes(key), option);
     }
 
-    CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
+    public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
         return read("read " + Keys.text(key), client -> client.getKVClient().get(key, option));
     }
 
     /** Reads one key, and waits for the answer. */
-    Optional<KeyValue> find(String key) {
+    public Optional<KeyValue> find(String key) {
         return Ops.first(await(get(key, GetOption.DEFAULT)));
     }
 
     /** Reads all keys under a prefix at one revision, and waits for the answer. */
-    List<KeyValue> list(String prefix) {
+    public List<KeyValue> list(String prefix) {
         return await(PagedRange.read(this, prefix)).entries();
     }
 
     /** Several reads at one revision. */
-    CompletableFuture<TxnResponse> readAll(String what, List<Op> reads) {
+    public CompletableFuture<TxnResponse> readAll(String what, List<Op> reads) {
         return read("read " + what, transaction(List.of(), reads, List.of()));
     }
 
     /** One transaction; never repeated by this client, whatever comes of it. */
-    CompletableFuture<TxnResponse> transact(String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
+    public CompletableFuture<TxnResponse> transact(String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
         return call(what, true, transaction(compares, changes, otherwise));
     }
 
     /** As {@link #transact}, and waits for the answer. */
-    TxnResponse change(String what, List<Cmp> compares, Op... changes) {
+    public TxnResponse change(String what, List<Cmp> compares, Op... changes) {
         return await(transact(what, compares, List.of(changes), List.of()));
     }
 
@@ -170,12 +170,12 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** Forgets all history before this revision: for tests and operators' tools. */
-    CompletableFuture<CompactResponse> compact(long revision, CompactOption option) {
+    public CompletableFuture<CompactResponse> compact(long revision, CompactOption option) {
         return call("compact", true, client -> client.getKVClient().compact(revision, option));
     }
 
     /** Ends every call and watch under way and connects anew. */
-    void dropConnection() {
+    public void dropConnection() {
         channel.replace();
     }
 
@@ -184,12 +184,12 @@ public final class EtcdClient implements AutoCloseable {
         return channel.client().getWatchClient().watch(Keys.bytes(key), option, listener);
     }
 
-    ControlPlaneException failure(Throwable cause, String operation) {
+    public ControlPlaneException failure(Throwable cause, String operation) {
         return failures.map(cause, operation, false);
     }
 
     /** Where each of the two ends of a call goes; what throws here is a defect and is logged as such. */
-    static <T> void whenDone(
+    public static <T> void whenDone(
             CompletableFuture<T> call, Consumer<? super T> onAnswer, Consumer<ControlPlaneException> onFailure) {
         var unused = call.handle((answer, failure) -> {
                     if (failure == null) {
@@ -206,7 +206,7 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** Waits for an answer that is bounded by the call timeout already. */
-    <T> T await(CompletableFuture<T> future) {
+    public <T> T await(CompletableFuture<T> future) {
         if (Thread.currentThread().getName().startsWith(THREAD_NAME)) {
             throw new IllegalStateException("a blocking call on a thread of the etcd client");
         }
@@ -235,7 +235,7 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** Runs a task on a thread of this client; false if the client is closed. */
-    boolean later(Duration delay, Runnable task) {
+    public boolean later(Duration delay, Runnable task) {
         try {
             var unused = executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
             return true;

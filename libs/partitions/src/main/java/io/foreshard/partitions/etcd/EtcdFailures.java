@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps what jetcd throws to one kind of failure, with what to do about it. */
-record EtcdFailures(String endpoints) {
+public record EtcdFailures(String endpoints) {
 
     /** @param change whether the call changes something, so that no answer means an unknown outcome */
     ControlPlaneException map(Throwable failure, String operation, boolean change) {
@@ -31,7 +31,7 @@ record EtcdFailures(String endpoints) {
     }
 
     /** What a call of the client failed with; anything else is a defect. */
-    static ControlPlaneException known(Throwable failure) {
+    public static ControlPlaneException known(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof RejectedExecutionException) {
             return new ControlPlaneException(Code.CLOSED, "the client of etcd is closed", cause);

@@ -16,26 +16,26 @@ import java.util.function.Function;
  * JSON values with a version field. A reader ignores fields that it does not know; a value of a version that it does not
  * know is refused.
  */
-final class Json {
+public final class Json {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final int VERSION = 1;
 
     private Json() {}
 
-    static ObjectNode object() {
+    public static ObjectNode object() {
         return MAPPER.createObjectNode().put("v", VERSION);
     }
 
-    static ByteSequence of(String field, String value) {
+    public static ByteSequence of(String field, String value) {
         return bytes(object().put(field, value));
     }
 
-    static ByteSequence of(String field, long value) {
+    public static ByteSequence of(String field, long value) {
         return bytes(object().put(field, value));
     }
 
-    static ByteSequence bytes(ObjectNode value) {
+    public static ByteSequence bytes(ObjectNode value) {
         try {
             return ByteSequence.from(MAPPER.writeValueAsBytes(value));
         } catch (JsonProcessingException e) {
@@ -44,7 +44,7 @@ final class Json {
     }
 
     /** Reads a value, or names the key whose value cannot be read. */
-    static <T> T read(KeyValue entry, Function<JsonNode, T> reader) {
+    public static <T> T read(KeyValue entry, Function<JsonNode, T> reader) {
         try {
             JsonNode node = MAPPER.readTree(entry.getValue().getBytes());
             int version = node.path("v").asInt(0);
@@ -62,20 +62,20 @@ final class Json {
         }
     }
 
-    static String text(JsonNode node, String field) {
+    public static String text(JsonNode node, String field) {
         return optionalText(node, field).orElseThrow(() -> missing(field));
     }
 
-    static String text(KeyValue entry, String field) {
+    public static String text(KeyValue entry, String field) {
         return read(entry, node -> text(node, field));
     }
 
-    static Optional<String> optionalText(JsonNode node, String field) {
+    public static Optional<String> optionalText(JsonNode node, String field) {
         JsonNode value = node.path(field);
         return value.isTextual() ? Optional.of(value.textValue()) : Optional.empty();
     }
 
-    static long number(JsonNode node, String field) {
+    public static long number(JsonNode node, String field) {
         JsonNode value = node.path(field);
         if (!value.canConvertToLong()) {
             throw missing(field);
@@ -83,15 +83,15 @@ final class Json {
         return value.longValue();
     }
 
-    static long number(KeyValue entry, String field) {
+    public static long number(KeyValue entry, String field) {
         return read(entry, node -> number(node, field));
     }
 
-    static Instant instant(JsonNode node, String field) {
+    public static Instant instant(JsonNode node, String field) {
         return Instant.ofEpochMilli(number(node, field));
     }
 
-    static Optional<Instant> optionalInstant(JsonNode node, String field) {
+    public static Optional<Instant> optionalInstant(JsonNode node, String field) {
         return node.has(field) ? Optional.of(instant(node, field)) : Optional.empty();
     }
 

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Keys and values of the shard map. */
-record MapCodec(Keys keys) {
+public record MapCodec(Keys keys) {
 
-    static ByteSequence encode(MapEntry entry) {
+    public static ByteSequence encode(MapEntry entry) {
         ObjectNode node = Json.object()
                 .put("home", entry.home().partition().name())
                 .put("epoch", entry.home().epoch());
@@ -29,11 +29,11 @@ record MapCodec(Keys keys) {
     }
 
     /** An entry that no migration has written. */
-    static ByteSequence encode(Home home) {
+    public static ByteSequence encode(Home home) {
         return encode(new MapEntry(home, Optional.empty(), Optional.empty(), 0));
     }
 
-    static MapEntry entry(KeyValue stored) {
+    public static MapEntry entry(KeyValue stored) {
         return Json.read(
                 stored,
                 node -> new MapEntry(
@@ -44,7 +44,7 @@ record MapCodec(Keys keys) {
     }
 
     /** The rule's epoch follows from the base and the revision. */
-    static ByteSequence encodeRule(DefaultRule rule, long epochBase) {
+    public static ByteSequence encodeRule(DefaultRule rule, long epochBase) {
         ObjectNode node = Json.object().put("base", epochBase);
         ArrayNode names = node.putArray("partitions");
         rule.partitions().forEach(partition -> names.add(partition.name()));
@@ -55,7 +55,7 @@ record MapCodec(Keys keys) {
         return Json.bytes(node);
     }
 
-    static DefaultRule rule(KeyValue stored) {
+    public static DefaultRule rule(KeyValue stored) {
         return Json.read(stored, node -> {
             List<PartitionId> partitions = new ArrayList<>();
             node.path("partitions").forEach(name -> partitions.add(new PartitionId(name.asText())));

@@ -14,43 +14,43 @@ import java.util.List;
 import java.util.Optional;
 
 /** The parts of a transaction and of its answer, for keys that are text. */
-final class Ops {
+public final class Ops {
 
     private Ops() {}
 
-    static Op get(String key) {
+    public static Op get(String key) {
         return Op.get(Keys.bytes(key), GetOption.DEFAULT);
     }
 
-    static Op put(String key, ByteSequence value) {
+    public static Op put(String key, ByteSequence value) {
         return Op.put(Keys.bytes(key), value, PutOption.DEFAULT);
     }
 
-    static Op putUnderLease(String key, ByteSequence value, long leaseId) {
+    public static Op putUnderLease(String key, ByteSequence value, long leaseId) {
         return Op.put(
                 Keys.bytes(key), value, PutOption.builder().withLeaseId(leaseId).build());
     }
 
-    static Op delete(String key) {
+    public static Op delete(String key) {
         return Op.delete(Keys.bytes(key), DeleteOption.DEFAULT);
     }
 
     /** A transaction within a transaction, which succeeds or fails by itself. */
-    static Op nested(List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
+    public static Op nested(List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
         return Op.txn(compares.toArray(Cmp[]::new), changes.toArray(Op[]::new), otherwise.toArray(Op[]::new));
     }
 
-    static Optional<KeyValue> first(GetResponse answer) {
+    public static Optional<KeyValue> first(GetResponse answer) {
         return answer.getKvs().stream().findFirst();
     }
 
     /** An absent key has the mod-revision 0. */
-    static Cmp unchanged(String key, long modRevision) {
+    public static Cmp unchanged(String key, long modRevision) {
         return new Cmp(Keys.bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(modRevision));
     }
 
     /** @param read position among the reads of the transaction */
-    static Optional<KeyValue> found(TxnResponse answer, int read) {
+    public static Optional<KeyValue> found(TxnResponse answer, int read) {
         return first(answer.getGetResponses().get(read));
     }
 }

@@ -16,38 +16,38 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param revision to be read, 0 for the present one
  */
-record PagedRange(ByteSequence from, ByteSequence end, long revision) {
+public record PagedRange(ByteSequence from, ByteSequence end, long revision) {
 
-    static final int PAGE = 1_000;
+    public static final int PAGE = 1_000;
 
     /** @param revision the one revision at which all of it was read */
-    record Content(List<KeyValue> entries, long revision) {}
+    public record Content(List<KeyValue> entries, long revision) {}
 
-    static PagedRange of(String prefix, long revision) {
+    public static PagedRange of(String prefix, long revision) {
         return new PagedRange(Keys.bytes(prefix), OptionsUtil.prefixEndOf(Keys.bytes(prefix)), revision);
     }
 
-    static CompletableFuture<Content> read(EtcdClient client, String prefix) {
+    public static CompletableFuture<Content> read(EtcdClient client, String prefix) {
         return of(prefix, 0).readInto(client, new ArrayList<>());
     }
 
-    CompletableFuture<Content> readInto(EtcdClient client, List<KeyValue> entries) {
+    public CompletableFuture<Content> readInto(EtcdClient client, List<KeyValue> entries) {
         return client.get(from, onePage()).thenCompose(page -> readOn(client, page, entries));
     }
 
     /** The first page as a part of a transaction; {@link #readOn} reads the rest. */
-    Op firstPage() {
+    public Op firstPage() {
         return Op.get(from, onePage());
     }
 
-    CompletableFuture<Content> readOn(EtcdClient client, GetResponse page, List<KeyValue> entries) {
+    public CompletableFuture<Content> readOn(EtcdClient client, GetResponse page, List<KeyValue> entries) {
         entries.addAll(page.getKvs());
         return page.isMore()
                 ? after(page).readInto(client, entries)
                 : CompletableFuture.completedFuture(new Content(List.copyOf(entries), revisionOf(page)));
     }
 
-    GetOption onePage() {
+    public GetOption onePage() {
         return GetOption.builder()
                 .withRange(end)
                 .withLimit(PAGE)
@@ -55,12 +55,12 @@ record PagedRange(ByteSequence from, ByteSequence end, long revision) {
                 .build();
     }
 
-    long revisionOf(GetResponse page) {
+    public long revisionOf(GetResponse page) {
         return revision == 0 ? page.getHeader().getRevision() : revision;
     }
 
     /** The rest at the same revision, from the smallest key above the last one of the page. */
-    PagedRange after(GetResponse page) {
+    public PagedRange after(GetResponse page) {
         byte[] last = page.getKvs().get(page.getKvs().size() - 1).getKey().getBytes();
         return new PagedRange(ByteSequence.from(Arrays.copyOf(last, last.length + 1)), end, revisionOf(page));
     }

@@ -124,7 +124,7 @@ public final class ParkedRecords {
         return client.transact(what, List.of(), changes, List.of());
     }
 
-    static Op noteChange(Keys keys) {
+    public static Op noteChange(Keys keys) {
         return Ops.put(keys.parkedChange(), Json.bytes(Json.object()));
     }
 

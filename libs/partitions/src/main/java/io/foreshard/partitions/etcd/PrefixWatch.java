@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * leave a gap, so an error ends it here and a new one is made. A watch can also stop without an error, so a small prefix is
  * listed every few minutes, and one with many present or deleted keys when etcd has been silent about it for long. Thread-safe.
  */
-final class PrefixWatch implements AutoCloseable {
+public final class PrefixWatch implements AutoCloseable {
 
     /** Half of this is longer than the time between two of etcd's progress reports, so a healthy watch is never taken to have stopped. */
-    static final Duration SILENCE = Duration.ofMinutes(50);
+    public static final Duration SILENCE = Duration.ofMinutes(50);
 
     private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(3));
 
@@ -37,7 +37,7 @@ final class PrefixWatch implements AutoCloseable {
     private boolean closed;
 
     /** Called one at a time; must neither block nor throw. */
-    interface Follower {
+    public interface Follower {
 
         /** All that there is at this revision; replaces everything known. */
         void onListing(PagedRange.Content content);
@@ -63,7 +63,7 @@ final class PrefixWatch implements AutoCloseable {
     }
 
     /** Lists, then watches. */
-    static PrefixWatch listing(EtcdClient client, String prefix, Duration relistEvery, Follower follower) {
+    public static PrefixWatch listing(EtcdClient client, String prefix, Duration relistEvery, Follower follower) {
         return new PrefixWatch(client, prefix, relistEvery, false, follower).listFirst();
     }
 
@@ -87,7 +87,7 @@ final class PrefixWatch implements AutoCloseable {
      *
      * @param silence a watch that has reported nothing for between half of this time and twice this time is taken to have stopped
      */
-    static PrefixWatch from(EtcdClient client, String prefix, long revision, Duration silence, Follower follower) {
+    public static PrefixWatch from(EtcdClient client, String prefix, long revision, Duration silence, Follower follower) {
         PrefixWatch watch = new PrefixWatch(client, prefix, silence, true, follower);
         synchronized (watch) {
             watch.watch(++watch.generation, revision);
@@ -96,7 +96,7 @@ final class PrefixWatch implements AutoCloseable {
     }
 
     /** Watches from this revision on, inclusive; the first doubt ends it. */
-    static PrefixWatch untilDoubt(EtcdClient client, String prefix, long revision, Follower follower) {
+    public static PrefixWatch untilDoubt(EtcdClient client, String prefix, long revision, Follower follower) {
         return from(client, prefix, revision, Duration.ZERO, follower);
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * Performs the effects that a change of a customer's home has on etcd. A call for many customers has all its transactions in flight together, and answers in the
  * order asked. Thread-safe; calls block.
  */
-record Reservations(EtcdClient client) {
+public record Reservations(EtcdClient client) {
 
     /** By default etcd takes 128 operations in a transaction, those of a nested one included. */
     private static final int CHANGES_PER_TRANSACTION = 100;
@@ -35,15 +35,15 @@ record Reservations(EtcdClient client) {
     private static final int CUSTOMERS_PER_READ = 40;
 
     /** Follows the revision of each reservation, under a name that {@link #customerOf} reads. */
-    WatchedKeys<Long> watchRevisions() {
+    public WatchedKeys<Long> watchRevisions() {
         return WatchedKeys.shortLived(client, client.keys().assignments(), KeyValue::getModRevision);
     }
 
-    static String customerOf(String watchedName) {
+    public static String customerOf(String watchedName) {
         return Keys.afterBucket(watchedName, "");
     }
 
-    List<HomeSignal> look(List<HomeEffect.Look> looks) {
+    public List<HomeSignal> look(List<HomeEffect.Look> looks) {
         return inParallel(looks.stream().map(HomeEffect.Look::customerId).toList(), CUSTOMERS_PER_READ, this::read);
     }
 
@@ -81,7 +81,7 @@ record Reservations(EtcdClient client) {
         return new HomeSignal.Seen(new CustomerView(customerId, present, revision, hasItems, offset, reservation));
     }
 
-    List<HomeSignal> reserve(List<HomeEffect.Reserve> wanted) {
+    public List<HomeSignal> reserve(List<HomeEffect.Reserve> wanted) {
         return inParallel(wanted, CHANGES_PER_TRANSACTION, this::reserveTogether);
     }
 
@@ -114,7 +114,7 @@ record Reservations(EtcdClient client) {
                 List.of());
     }
 
-    List<HomeSignal> end(List<HomeEffect.End> ends) {
+    public List<HomeSignal> end(List<HomeEffect.End> ends) {
         return inParallel(ends, CHANGES_PER_TRANSACTION, this::endTogether);
     }
 
@@ -142,7 +142,7 @@ record Reservations(EtcdClient client) {
         return Ops.nested(List.of(unchanged(reservation)), List.of(Ops.delete(keyOf(reservation))), List.of());
     }
 
-    void addEntries(Reservation reservation, List<ItemId> items) {
+    public void addEntries(Reservation reservation, List<ItemId> items) {
         ByteSequence entry = MapCodec.encode(reservation.present());
         for (List<ItemId> page : Lists.partition(items, CHANGES_PER_TRANSACTION)) {
             Op[] additions = page.stream()
@@ -156,7 +156,7 @@ record Reservations(EtcdClient client) {
         }
     }
 
-    void restore(CustomerView view, Home known) {
+    public void restore(CustomerView view, Home known) {
         String entry = client.keys().mapCustomer(view.customerId());
         String reservation = client.keys().assignment(view.customerId());
         client.change(
@@ -174,7 +174,7 @@ record Reservations(EtcdClient client) {
     }
 
     /** Returns the customers that have a reservation. */
-    List<String> customers() {
+    public List<String> customers() {
         String prefix = client.keys().assignments();
         return client.list(prefix).stream()
                 .map(stored -> Keys.afterBucket(Keys.text(stored.getKey()), prefix))

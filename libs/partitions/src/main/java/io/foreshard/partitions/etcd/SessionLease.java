@@ -104,7 +104,7 @@ public final class SessionLease implements AutoCloseable {
     }
 
     /** The lease, or the failure that there is none. */
-    long require() {
+    public long require() {
         return id().orElseThrow(() -> new ControlPlaneException(
                 ControlPlaneException.Code.LEASE_LOST,
                 "this process holds no lease: etcd did not answer its keep-alives for " + ttl));

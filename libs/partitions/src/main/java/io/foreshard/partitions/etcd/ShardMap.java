@@ -200,13 +200,13 @@ public final class ShardMap {
                 : Optional.empty();
     }
 
-    ControlPlaneException noRule() {
+    public ControlPlaneException noRule() {
         return new ControlPlaneException(
                 Code.BROKEN, "etcd holds no default rule at " + keys.rule() + "; run foreshard init");
     }
 
     /** The three entries that decide about an item, from an answer that begins with its {@link #lookups}. */
-    Seen seen(TxnResponse answer) {
+    public Seen seen(TxnResponse answer) {
         KeyValue rule = Ops.found(answer, 2).orElseThrow(this::noRule);
         return new Seen(
                 Ops.found(answer, 0).map(MapCodec::entry),
@@ -216,15 +216,15 @@ public final class ShardMap {
                 answer.getHeader().getRevision());
     }
 
-    static List<Op> lookups(Keys keys, ItemId item) {
+    public static List<Op> lookups(Keys keys, ItemId item) {
         return List.of(Ops.get(keys.mapItem(item)), Ops.get(keys.mapCustomer(item.customerId())), Ops.get(keys.rule()));
     }
 
     /** What was seen of an item's three steps, and the compares that hold a transaction to it. */
-    record Seen(
+    public record Seen(
             Optional<MapEntry> item, Optional<MapEntry> customer, DefaultRule rule, long ruleRevision, long revision) {
 
-        Located located(ItemId id) {
+        public Located located(ItemId id) {
             if (item.isPresent()) {
                 return new Located(
                         item.get().home(), Located.Level.ITEM, item.get().modRevision(), revision);
@@ -240,7 +240,7 @@ public final class ShardMap {
             return new Located(byRule, Located.Level.RULE, ruleRevision, revision);
         }
 
-        List<Cmp> unchanged(Keys keys, ItemId id) {
+        public List<Cmp> unchanged(Keys keys, ItemId id) {
             List<Cmp> compares = new ArrayList<>();
             compares.add(Ops.unchanged(
                     keys.mapItem(id), item.map(MapEntry::modRevision).orElse(0L)));

@@ -42,7 +42,7 @@ public final class WatchedKeys<T> implements AutoCloseable {
     public record Snapshot<T>(Map<String, T> values, long revision, boolean inDoubt) {}
 
     /** @param listener gets every change; must not block */
-    WatchedKeys(EtcdClient client, String prefix, Function<KeyValue, T> decoder, Consumer<Snapshot<T>> listener) {
+    public WatchedKeys(EtcdClient client, String prefix, Function<KeyValue, T> decoder, Consumer<Snapshot<T>> listener) {
         this(prefix, decoder, listener, follower -> PrefixWatch.listing(client, prefix, RELIST_EVERY, follower));
     }
 
@@ -58,7 +58,7 @@ public final class WatchedKeys<T> implements AutoCloseable {
     }
 
     /** Watches keys that come and go in great numbers. They are not listed every minute, because a listing makes etcd walk through the deleted ones too. */
-    static <T> WatchedKeys<T> shortLived(EtcdClient client, String prefix, Function<KeyValue, T> decoder) {
+    public static <T> WatchedKeys<T> shortLived(EtcdClient client, String prefix, Function<KeyValue, T> decoder) {
         return new WatchedKeys<>(
                 prefix,
                 decoder,

@@ -24,17 +24,17 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /** What the tests of this package share. */
-final class Fixtures {
+public final class Fixtures {
 
-    static final PartitionId EU = new PartitionId("eu-west-1");
-    static final PartitionId US = new PartitionId("us-east-1");
+    public static final PartitionId EU = new PartitionId("eu-west-1");
+    public static final PartitionId US = new PartitionId("us-east-1");
     static final PartitionId AP = new PartitionId("ap-south-1");
-    static final List<PartitionId> PARTITIONS = List.of(EU, US, AP);
+    public static final List<PartitionId> PARTITIONS = List.of(EU, US, AP);
     static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
 
     private Fixtures() {}
 
-    static EtcdOptions options(EtcdServer server, String prefix) {
+    public static EtcdOptions options(EtcdServer server, String prefix) {
         return EtcdOptions.of(List.of(URI.create(server.endpoint())))
                 .withPrefix(prefix)
                 .withCallTimeout(Duration.ofSeconds(3));
@@ -47,7 +47,7 @@ final class Fixtures {
                 .orElseThrow();
     }
 
-    static MigrationRecord planned(String id, ItemId item, Home source) {
+    public static MigrationRecord planned(String id, ItemId item, Home source) {
         return new MigrationRecord(
                 id,
                 item,
@@ -68,7 +68,7 @@ final class Fixtures {
                 new Origin("RUN", "a run of 3"));
     }
 
-    static MigrationRecord in(MigrationState state, MigrationRecord old) {
+    public static MigrationRecord in(MigrationState state, MigrationRecord old) {
         return new MigrationRecord(
                 old.migrationId(),
                 old.item(),
@@ -90,19 +90,19 @@ final class Fixtures {
     }
 
     /** Locks of an executor-1 that lives as long as its client. */
-    static LockClaims claims(EtcdClient client) {
+    public static LockClaims claims(EtcdClient client) {
         SessionLease lease = new SessionLease(client, Duration.ofSeconds(10), Duration.ofMillis(500)).start();
         return new LockClaims(client, lease, "executor-1");
     }
 
-    static StoredRecord register(MigrationRecords records, LockClaims claims, MigrationRecord record) {
+    public static StoredRecord register(MigrationRecords records, LockClaims claims, MigrationRecord record) {
         MigrationRecords.Creation creation = now(records.create(record, claims));
         return creation instanceof MigrationRecords.Creation.Created created
                 ? created.stored()
                 : fail("not created: " + creation);
     }
 
-    static StoredRecord update(MigrationRecords records, StoredRecord stored, MigrationState state) {
+    public static StoredRecord update(MigrationRecords records, StoredRecord stored, MigrationState state) {
         MigrationRecords.Update update =
                 now(records.replace(in(state, stored.record()), stored.epoch(), stored.revision()));
         return update instanceof MigrationRecords.Update.Updated updated
@@ -110,7 +110,7 @@ final class Fixtures {
                 : fail("not updated: " + update);
     }
 
-    static MigrationRecords.Commit commit(MigrationRecords records, StoredRecord frozen) {
+    public static MigrationRecords.Commit commit(MigrationRecords records, StoredRecord frozen) {
         return records.commit(
                         in(MigrationState.COMMITTED, frozen.record()),
                         frozen.revision(),
@@ -119,7 +119,7 @@ final class Fixtures {
     }
 
     /** A whole move of one item to another partition, as far as etcd sees it. */
-    static Home move(EtcdClient client, ItemId item) {
+    public static Home move(EtcdClient client, ItemId item) {
         MigrationRecords records = new MigrationRecords(client);
         Home source = new ShardMap(client).locate(item).home();
         StoredRecord created = register(records, claims(client), planned("move-of-" + item, item, source));
@@ -135,7 +135,7 @@ final class Fixtures {
         return committed.home();
     }
 
-    static <T> T now(CompletableFuture<T> future) {
+    public static <T> T now(CompletableFuture<T> future) {
         try {
             return future.get(10, TimeUnit.SECONDS);
         } catch (InterruptedException | TimeoutException e) {
@@ -145,7 +145,7 @@ final class Fixtures {
         }
     }
 
-    static void await(String what, Duration atMost, BooleanSupplier condition) {
+    public static void await(String what, Duration atMost, BooleanSupplier condition) {
         Await.atMost(atMost).everyMillis(5).until(what, condition::getAsBoolean);
     }
 

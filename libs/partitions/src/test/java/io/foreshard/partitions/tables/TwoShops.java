@@ -26,10 +26,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Two PostgreSQL servers with the tables of a shop, owned by a role of their own; all customers begin in the first one. */
-final class TwoShops implements AutoCloseable {
+public final class TwoShops implements AutoCloseable {
 
-    static final PartitionId EU = new PartitionId("eu");
-    static final PartitionId US = new PartitionId("us");
+    public static final PartitionId EU = new PartitionId("eu");
+    public static final PartitionId US = new PartitionId("us");
 
     static final TableGroupConfiguration SHOP = new TableGroupConfiguration(
             "shop",
@@ -47,7 +47,7 @@ final class TwoShops implements AutoCloseable {
             US, PostgresServer.start(folder.resolve("us")));
     private final Map<PartitionId, PartitionStore> stores;
 
-    TwoShops() throws SQLException, IOException {
+    public TwoShops() throws SQLException, IOException {
         this("shop.sql", SHOP);
     }
 
@@ -101,7 +101,7 @@ final class TwoShops implements AutoCloseable {
         return opened;
     }
 
-    PartitionStore store(PartitionId id) {
+    public PartitionStore store(PartitionId id) {
         return Objects.requireNonNull(stores.get(id));
     }
 
@@ -120,7 +120,7 @@ final class TwoShops implements AutoCloseable {
     }
 
     /** As the application. */
-    Connection connect(PartitionId id) throws SQLException {
+    public Connection connect(PartitionId id) throws SQLException {
         return connect(id, "app");
     }
 
@@ -128,7 +128,7 @@ final class TwoShops implements AutoCloseable {
         return DriverManager.getConnection(server(id).jdbcUrl(), user, "");
     }
 
-    void execute(PartitionId id, String sql) throws SQLException {
+    public void execute(PartitionId id, String sql) throws SQLException {
         try (Connection connection = connect(id);
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
