@@ -33,7 +33,10 @@
     <module>libs/configuration</module>
     <module>libs/console</module>
     <module>libs/logs</module>
+    <module>libs/tls</module>
     <module>libs/partitions</module>
+    <module>libs/control-plane</module>
+    <module>libs/workflows</module>
     <module>libs/operations</module>
     <module>libs/report</module>
     <module>libs/whatif</module>
@@ -123,6 +126,10 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-tls</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-jdbc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-flink-jobs</artifactId><version>${project.version}</version></dependency>

@@ -18,6 +18,9 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-tls</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.lettuce</groupId><artifactId>lettuce-core</artifactId><scope>test</scope></dependency>

@@ -18,6 +18,8 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-console</artifactId></dependency>
     <!-- The executor does not call the command line. Programs that were written against release 0.1 find it through this artifact. -->
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-command-line</artifactId></dependency>

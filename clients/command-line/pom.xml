@@ -19,6 +19,8 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>

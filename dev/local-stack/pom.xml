@@ -24,6 +24,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-flink-jobs</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-command-line</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-migration-executor</artifactId></dependency>

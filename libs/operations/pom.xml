@@ -19,6 +19,8 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-partitions</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

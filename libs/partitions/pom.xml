@@ -11,15 +11,14 @@
   </parent>
   <artifactId>foreshard-partitions</artifactId>
   <name>Foreshard :: partitions</name>
-  <description>Partition stores behind one contract, and the control plane in etcd</description>
+  <description>Partition stores behind one contract</description>
 
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-core</artifactId></dependency>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-tls</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-servers</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <!-- Annotations of the driver's classes for COPY: javac wants to know them. -->
@@ -30,6 +29,20 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

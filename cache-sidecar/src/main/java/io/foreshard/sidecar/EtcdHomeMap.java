@@ -1,12 +1,12 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.controlplane.shardmap.Located;
+import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.partitions.etcd.Located;
-import io.foreshard.partitions.etcd.ShardMapReader;
 import io.foreshard.sidecar.items.HomeMap;
 import java.time.Duration;
 import java.util.Collection;

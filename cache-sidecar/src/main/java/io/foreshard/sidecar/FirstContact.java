@@ -1,13 +1,13 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.configuration.Endpoint;
+import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ShardMapReader;
-import io.foreshard.partitions.residency.RuleHandover;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.workflows.evacuation.RuleHandover;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
@@ -8,9 +11,6 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.KeyRuleRegister;
-import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
 import java.time.Duration;

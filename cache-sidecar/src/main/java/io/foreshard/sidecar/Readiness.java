@@ -1,7 +1,7 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.runtime.ProbeResult;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.policy.RegionPolicies;

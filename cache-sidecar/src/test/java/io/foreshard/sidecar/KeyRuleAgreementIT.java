@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.partitions.etcd.ConfiguredEtcd;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.KeyRuleRegister;
-import io.foreshard.partitions.etcd.SessionLease;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.console.ConsoleServer;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.http.MigrationsJson;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Service;

@@ -1,6 +1,8 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.members.ProtocolLevel;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.executor.publish.ExecutorMetrics;
@@ -20,8 +22,6 @@ import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
-import io.foreshard.partitions.etcd.Membership;
-import io.foreshard.partitions.etcd.ProtocolLevel;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;

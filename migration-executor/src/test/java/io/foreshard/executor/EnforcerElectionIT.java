@@ -3,12 +3,12 @@ package io.foreshard.executor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.executor.publish.Outbox;
 import io.foreshard.executor.residency.DemandedMigrations;
 import io.foreshard.executor.residency.Destinations;
 import io.foreshard.executor.residency.PolicyEnforcer;
-import io.foreshard.partitions.etcd.Election;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Ticker;

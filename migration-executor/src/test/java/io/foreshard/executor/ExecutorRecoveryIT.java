@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.RequestTrigger;

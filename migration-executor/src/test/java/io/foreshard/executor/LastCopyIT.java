@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -13,8 +15,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
-import io.foreshard.partitions.etcd.ControlKeys;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MigrationEvent;

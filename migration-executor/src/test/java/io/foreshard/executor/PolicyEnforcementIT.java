@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -12,7 +13,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.etcd.ParkedRecords;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.servers.ChildProcess;
 import java.io.IOException;

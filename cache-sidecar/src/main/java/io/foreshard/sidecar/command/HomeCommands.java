@@ -1,11 +1,11 @@
 package io.foreshard.sidecar.command;
 
+import io.foreshard.controlplane.homes.Erasures;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.partitions.etcd.Erasures;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.controlplane.homes.Erasures;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
@@ -11,7 +12,6 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.partitions.etcd.Erasures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

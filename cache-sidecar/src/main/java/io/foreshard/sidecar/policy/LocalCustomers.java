@@ -1,15 +1,15 @@
 package io.foreshard.sidecar.policy;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerAssignments;
-import io.foreshard.partitions.etcd.ShardMapReader;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.Lane;
 import io.foreshard.sidecar.items.NewCustomers;
+import io.foreshard.workflows.homes.CustomerAssignments;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

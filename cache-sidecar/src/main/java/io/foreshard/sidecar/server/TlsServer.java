@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.ServerTlsConfiguration;
-import io.foreshard.partitions.tls.TlsIdentity;
+import io.foreshard.tls.TlsIdentity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;

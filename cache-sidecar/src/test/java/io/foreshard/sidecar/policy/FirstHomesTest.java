@@ -2,6 +2,8 @@ package io.foreshard.sidecar.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -10,9 +12,7 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PartitionChooser;
-import io.foreshard.partitions.etcd.CustomerAssignments;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.EtcdOptions;
+import io.foreshard.workflows.homes.CustomerAssignments;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;

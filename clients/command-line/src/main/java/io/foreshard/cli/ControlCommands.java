@@ -1,13 +1,13 @@
 package io.foreshard.cli;
 
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.operations.ActionResult;
 import io.foreshard.operations.Author;
 import io.foreshard.operations.Operations;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.runtime.VisibleText;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.foreshard.cli;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -10,8 +12,6 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.TopicReading;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.etcd.ConfiguredEtcd;
-import io.foreshard.partitions.etcd.EtcdClient;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;

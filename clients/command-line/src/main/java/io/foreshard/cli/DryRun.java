@@ -1,6 +1,11 @@
 package io.foreshard.cli;
 
 import io.foreshard.configuration.DurationText;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -15,11 +20,6 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.foreshard.cli;
 
-import io.foreshard.partitions.etcd.EpochFloor;
-import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.EpochFloor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.foreshard.cli;
 
-import io.foreshard.partitions.etcd.EtcdClient;
+import io.foreshard.controlplane.client.EtcdClient;
 
 /** A command that reads or changes what is in etcd, and prints one line about it. */
 abstract class EtcdCommand extends DeploymentCommand {

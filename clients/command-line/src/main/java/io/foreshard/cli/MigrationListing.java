@@ -2,12 +2,12 @@ package io.foreshard.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.runtime.VisibleText;
 import java.time.Duration;
 import java.time.Instant;

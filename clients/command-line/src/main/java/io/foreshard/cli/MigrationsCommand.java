@@ -1,15 +1,15 @@
 package io.foreshard.cli;
 
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.operations.TopicReading;
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.ParkedRecords;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;

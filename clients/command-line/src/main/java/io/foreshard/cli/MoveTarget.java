@@ -2,6 +2,10 @@ package io.foreshard.cli;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -10,10 +14,6 @@ import io.foreshard.core.placement.PartitionBoard;
 import io.foreshard.core.placement.PartitionState;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.OperatorControls;
-import io.foreshard.partitions.etcd.ShardMap;
 import java.util.List;
 import java.util.Optional;
 

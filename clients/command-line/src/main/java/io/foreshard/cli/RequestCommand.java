@@ -1,6 +1,10 @@
 package io.foreshard.cli;
 
 import io.foreshard.cli.policy.PolicyRecords;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationState;
@@ -8,10 +12,6 @@ import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.operations.OperatorRequests;
 import io.foreshard.operations.TopicReading;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;

@@ -1,8 +1,8 @@
 package io.foreshard.cli;
 
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.operations.OperatorRequests;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.MigrationRequest;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,12 +1,12 @@
 package io.foreshard.cli;
 
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.RuleHandover;
+import io.foreshard.workflows.evacuation.RuleHandover;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.foreshard.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -13,7 +14,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.partitions.etcd.OperatorControls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

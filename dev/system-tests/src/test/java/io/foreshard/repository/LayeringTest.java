@@ -47,7 +47,10 @@ class LayeringTest {
         "core, ''",
         "servers, ''",
         "configuration, core schemas",
-        "partitions, runtime schemas core configuration",
+        "tls, configuration",
+        "partitions, runtime core configuration tls",
+        "controlplane, runtime schemas core configuration tls",
+        "workflows, runtime schemas core configuration partitions controlplane",
         "simulation, core",
         "jdbc, ''",
         "examples, jdbc",
@@ -55,11 +58,11 @@ class LayeringTest {
         "logs, schemas core configuration",
         "whatif, runtime schemas core configuration logs report",
         "flink, runtime schemas core configuration logs",
-        "operations, runtime schemas core configuration partitions",
-        "cli, runtime schemas core configuration partitions operations logs whatif",
+        "operations, runtime schemas core configuration partitions controlplane workflows",
+        "cli, runtime schemas core configuration partitions controlplane workflows operations logs whatif",
         "console, runtime core configuration operations",
-        "executor, cli runtime schemas core configuration partitions console",
-        "sidecar, runtime schemas core configuration partitions",
+        "executor, cli runtime schemas core configuration partitions controlplane workflows console",
+        "sidecar, runtime schemas core configuration tls partitions controlplane workflows",
     })
     void aModuleUsesOnlyTheModulesBelowIt(String module, String below) {
         String[] allowed = Stream.concat(
@@ -121,7 +124,7 @@ class LayeringTest {
 
     @ParameterizedTest
     @CsvSource({
-        "jetcd, io.etcd.., partitions.etcd..",
+        "jetcd, io.etcd.., controlplane..",
         "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. examples.. stack.shop.. stack.chaos..",
         "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
         "Flink, org.apache.flink.., flink.. stack..",

@@ -1,6 +1,6 @@
 package io.foreshard.operations;
 
-import io.foreshard.partitions.etcd.ControlEntry;
+import io.foreshard.controlplane.controls.ControlEntry;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

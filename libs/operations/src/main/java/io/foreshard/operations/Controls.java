@@ -1,8 +1,8 @@
 package io.foreshard.operations;
 
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.core.ItemId;
-import io.foreshard.partitions.etcd.ControlEntry;
-import io.foreshard.partitions.etcd.ControlKeys;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.foreshard.operations;
 
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.Located;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.Erasures;
-import io.foreshard.partitions.etcd.Located;
-import io.foreshard.partitions.etcd.MapEntry;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.ReportingJob;

@@ -1,6 +1,7 @@
 package io.foreshard.operations;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
@@ -8,7 +9,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.operations.Explanation.Stay;
-import io.foreshard.partitions.etcd.ControlEntry;
 import io.foreshard.schemas.ItemStanding;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PlacementPolicy;

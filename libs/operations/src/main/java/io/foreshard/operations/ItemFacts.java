@@ -1,8 +1,8 @@
 package io.foreshard.operations;
 
+import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.partitions.etcd.Located;
 import java.util.Optional;
 
 /**

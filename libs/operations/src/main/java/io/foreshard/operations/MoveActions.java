@@ -1,12 +1,12 @@
 package io.foreshard.operations;
 
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.RecordKeys;

@@ -1,17 +1,17 @@
 package io.foreshard.operations;
 
 import io.foreshard.configuration.ExecutorConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.ControlEntry;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.Membership;
-import io.foreshard.partitions.etcd.ParkedRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

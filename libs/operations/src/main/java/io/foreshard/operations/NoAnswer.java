@@ -1,8 +1,8 @@
 package io.foreshard.operations;
 
 import com.google.common.base.Throwables;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -1,15 +1,15 @@
 package io.foreshard.operations;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecordWatch;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlEntry;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.MigrationRecordWatch;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.SchemaUnavailableException;

@@ -1,14 +1,14 @@
 package io.foreshard.operations;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.partitions.etcd.MapEntry;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

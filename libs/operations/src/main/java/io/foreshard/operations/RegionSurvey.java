@@ -2,9 +2,9 @@ package io.foreshard.operations;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.partitions.etcd.ControlEntry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

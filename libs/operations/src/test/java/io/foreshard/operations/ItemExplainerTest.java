@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.partitions.etcd.ControlEntry;
-import io.foreshard.partitions.etcd.Located;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.ItemStanding;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.partitions.etcd.ControlEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

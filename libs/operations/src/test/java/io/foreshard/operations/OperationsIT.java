@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;

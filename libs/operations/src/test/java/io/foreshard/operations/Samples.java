@@ -1,13 +1,13 @@
 package io.foreshard.operations;
 
 import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.Origin;
-import io.foreshard.partitions.etcd.ControlEntry;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import java.nio.file.Path;

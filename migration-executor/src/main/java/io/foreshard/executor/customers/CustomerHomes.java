@@ -1,6 +1,8 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -11,12 +13,10 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.etcd.CustomerAssignments;
-import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
-import io.foreshard.partitions.etcd.CustomerItems;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.workflows.homes.CustomerAssignments;
+import io.foreshard.workflows.homes.CustomerAssignments.Destination;
+import io.foreshard.workflows.homes.CustomerItems;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.controlplane.client.WatchedKeys;
+import io.foreshard.controlplane.members.Election;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.WatchedKeys;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;

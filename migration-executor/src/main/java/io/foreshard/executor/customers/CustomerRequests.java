@@ -1,17 +1,17 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.run.StartResult;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.MapEntry;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;

@@ -1,5 +1,7 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.ClientKey;
@@ -7,12 +9,10 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerAssignments.Destination;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
+import io.foreshard.workflows.homes.CustomerAssignments.Destination;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
@@ -12,7 +13,6 @@ import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.ClockWatch;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

@@ -1,5 +1,6 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Cause;
@@ -9,11 +10,10 @@ import io.foreshard.core.migration.Transition;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.MigrationObserver.Cost;
-import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
-import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
 import io.foreshard.core.Home;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
@@ -8,7 +9,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.MigrationObserver;
-import io.foreshard.partitions.etcd.CustomerMoveRecords.Move;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;

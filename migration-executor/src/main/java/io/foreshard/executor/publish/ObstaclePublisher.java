@@ -1,9 +1,9 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.migrations.CleanUpObstacles.Obstacle;
 import io.foreshard.core.ItemId;
 import io.foreshard.executor.run.ControlPlane;
 import io.foreshard.executor.run.MigrationRunner;
-import io.foreshard.partitions.etcd.CleanUpObstacles.Obstacle;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.foreshard.executor.publish;
 
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMapFeed;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.members.Election;
+import io.foreshard.controlplane.shardmap.ShardMapFeed;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.MapScope;
@@ -85,7 +85,7 @@ public final class ShardMapPublisher {
         return isRemoval ? CompletableFuture.allOf(sent, outbox.send(Topic.SHARD_MAP, key, null)) : sent;
     }
 
-    private void send(List<io.foreshard.partitions.etcd.ShardMapChange> changes) throws InterruptedException {
+    private void send(List<io.foreshard.controlplane.shardmap.ShardMapChange> changes) throws InterruptedException {
         CompletableFuture<?>[] sent =
                 changes.stream().map(ShardMapRecords::of).map(this::send).toArray(CompletableFuture[]::new);
         try {

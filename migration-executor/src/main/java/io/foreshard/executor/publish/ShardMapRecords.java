@@ -1,7 +1,7 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.etcd.MapEntry;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
 import java.util.Map;
@@ -13,19 +13,19 @@ final class ShardMapRecords {
 
     private ShardMapRecords() {}
 
-    static ShardMapChange of(io.foreshard.partitions.etcd.ShardMapChange change) {
-        if (change instanceof io.foreshard.partitions.etcd.ShardMapChange.OfItem item) {
+    static ShardMapChange of(io.foreshard.controlplane.shardmap.ShardMapChange change) {
+        if (change instanceof io.foreshard.controlplane.shardmap.ShardMapChange.OfItem item) {
             return entry(MapScope.ITEM, item.entry(), change.revision())
                     .setCustomerId(item.item().customerId())
                     .setItemId(item.item().itemId())
                     .build();
         }
-        if (change instanceof io.foreshard.partitions.etcd.ShardMapChange.OfCustomer customer) {
+        if (change instanceof io.foreshard.controlplane.shardmap.ShardMapChange.OfCustomer customer) {
             return entry(MapScope.CUSTOMER, customer.entry(), change.revision())
                     .setCustomerId(customer.customerId())
                     .build();
         }
-        var rule = ((io.foreshard.partitions.etcd.ShardMapChange.OfRule) change).rule();
+        var rule = ((io.foreshard.controlplane.shardmap.ShardMapChange.OfRule) change).rule();
         return ShardMapChange.newBuilder()
                 .setScope(MapScope.RULE)
                 .setEpoch(rule.epoch())

@@ -2,10 +2,10 @@ package io.foreshard.executor.publish;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.members.Election;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.OperatorControls;
 import io.foreshard.runtime.Task;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.codec.RecordCodec;

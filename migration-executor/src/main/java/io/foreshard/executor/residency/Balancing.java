@@ -1,6 +1,12 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.members.ProtocolLevel;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.ParkedRecords;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Trigger;
@@ -12,12 +18,6 @@ import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.Membership;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.ParkedRecords;
-import io.foreshard.partitions.etcd.ProtocolLevel;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;

@@ -1,5 +1,7 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.Cause;
@@ -7,9 +9,6 @@ import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.Outbox;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.residency.MoveRequests;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -18,6 +17,7 @@ import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
+import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

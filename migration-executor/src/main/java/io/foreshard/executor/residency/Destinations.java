@@ -1,12 +1,12 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.etcd.OperatorControls;
-import io.foreshard.partitions.residency.Relocations;
+import io.foreshard.workflows.residency.Relocations;
 import java.util.Set;
 import java.util.function.Supplier;
 

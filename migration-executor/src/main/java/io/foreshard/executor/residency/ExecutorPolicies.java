@@ -2,8 +2,8 @@ package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.partitions.policies.PolicyFence;
-import io.foreshard.partitions.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicyFence;
+import io.foreshard.workflows.policies.PolicyFollower;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

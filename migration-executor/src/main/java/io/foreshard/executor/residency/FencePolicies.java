@@ -1,16 +1,16 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.placement.PolicySet;
 import io.foreshard.partitions.TableCustomers;
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.policies.PolicyFence;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
+import io.foreshard.workflows.policies.PolicyFence;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

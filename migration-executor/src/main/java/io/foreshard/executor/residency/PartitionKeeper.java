@@ -1,9 +1,9 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.Evacuations;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;

@@ -1,5 +1,6 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.placement.AllowedHomes;
@@ -7,15 +8,14 @@ import io.foreshard.core.placement.OperatorPolicy;
 import io.foreshard.core.store.Role;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.run.OldCopySweeper;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.residency.Violation;
-import io.foreshard.partitions.residency.ViolationScan;
-import io.foreshard.partitions.residency.ViolationScan.Findings;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
+import io.foreshard.workflows.residency.Violation;
+import io.foreshard.workflows.residency.ViolationScan;
+import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

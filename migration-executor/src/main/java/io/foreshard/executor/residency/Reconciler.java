@@ -1,17 +1,17 @@
 package io.foreshard.executor.residency;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.controlplane.shardmap.ShardMapChange;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerAssignments;
-import io.foreshard.partitions.etcd.CustomerItems;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
-import io.foreshard.partitions.etcd.ShardMapChange;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.workflows.homes.CustomerAssignments;
+import io.foreshard.workflows.homes.CustomerItems;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.partitions.residency.ViolationScan.Count;
-import io.foreshard.partitions.residency.ViolationScan.Findings;
+import io.foreshard.workflows.residency.ViolationScan.Count;
+import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.partitions.etcd.MapEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

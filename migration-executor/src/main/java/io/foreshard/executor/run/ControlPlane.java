@@ -1,11 +1,11 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.LockClaims;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.ParkedRecords;
-import io.foreshard.partitions.etcd.SessionLease;
-import io.foreshard.partitions.etcd.ShardMap;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.LockClaims;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.migrations.ParkedRecords;
+import io.foreshard.controlplane.shardmap.ShardMap;
 
 /** What an executor needs of etcd to run migrations. */
 public record ControlPlane(

@@ -1,5 +1,8 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -17,9 +20,6 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.CutoverReservation;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.MapEntry;
-import io.foreshard.partitions.etcd.MigrationRecords;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;

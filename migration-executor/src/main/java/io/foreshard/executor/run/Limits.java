@@ -1,5 +1,8 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -10,9 +13,6 @@ import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.StoreCommand;
-import io.foreshard.partitions.etcd.ControlKeys;
-import io.foreshard.partitions.etcd.OperatorControls;
-import io.foreshard.partitions.etcd.OperatorControls.Cancellation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

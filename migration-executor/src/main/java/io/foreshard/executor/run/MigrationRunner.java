@@ -2,6 +2,9 @@ package io.foreshard.executor.run;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.migrations.CleanUpObstacles;
+import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Migration;
@@ -14,9 +17,6 @@ import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.etcd.CleanUpObstacles;
-import io.foreshard.partitions.etcd.LockClaims;
-import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.VisibleText;
 import java.time.Duration;
@@ -334,7 +334,7 @@ public final class MigrationRunner implements AutoCloseable {
      * Takes parked migrations and ends their cooldowns. Does not block. If the answer of etcd is lost, {@link Recovery} finds the records under this
      * executor's locks.
      *
-     * @param batch at most {@link io.foreshard.partitions.etcd.ParkedRecords#MAX_BATCH}
+     * @param batch at most {@link io.foreshard.controlplane.migrations.ParkedRecords#MAX_BATCH}
      * @return those that this executor holds now
      */
     CompletableFuture<List<RunningMigration>> resume(List<ParkedRecord> batch) {

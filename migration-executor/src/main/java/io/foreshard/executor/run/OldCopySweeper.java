@@ -1,12 +1,12 @@
 package io.foreshard.executor.run;
 
 import com.google.common.collect.Lists;
+import io.foreshard.controlplane.members.Election;
+import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.ParkedRecord;
-import io.foreshard.partitions.etcd.Election;
-import io.foreshard.partitions.etcd.ParkedRecords;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import java.time.Duration;

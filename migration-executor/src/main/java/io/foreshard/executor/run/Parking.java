@@ -1,8 +1,8 @@
 package io.foreshard.executor.run;
 
 import com.google.common.collect.Lists;
+import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.migration.ParkedRecord;
-import io.foreshard.partitions.etcd.ParkedRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

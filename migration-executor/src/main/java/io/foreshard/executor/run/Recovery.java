@@ -1,11 +1,11 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.partitions.etcd.MigrationRecords;
-import io.foreshard.partitions.etcd.SessionLease;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Task;

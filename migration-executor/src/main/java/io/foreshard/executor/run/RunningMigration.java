@@ -1,5 +1,6 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
@@ -11,7 +12,6 @@ import io.foreshard.core.migration.Step;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.partitions.CutoverReservation;
-import io.foreshard.partitions.etcd.OperatorControls.Cancellation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

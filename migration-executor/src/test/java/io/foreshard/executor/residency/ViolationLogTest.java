@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.partitions.residency.ViolationScan.Count;
-import io.foreshard.partitions.residency.ViolationScan.Findings;
+import io.foreshard.workflows.residency.ViolationScan.Count;
+import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

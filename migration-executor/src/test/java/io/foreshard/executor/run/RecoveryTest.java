@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.migrations.MigrationRecords.Listing;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -12,7 +13,6 @@ import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.partitions.etcd.MigrationRecords.Listing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.foreshard.cli.erase;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Servers;
-import io.foreshard.partitions.erasure.ErasurePlan;
-import io.foreshard.partitions.etcd.ControlPlaneException;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.workflows.erasure.ErasurePlan;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

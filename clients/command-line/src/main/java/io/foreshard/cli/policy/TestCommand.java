@@ -2,6 +2,8 @@ package io.foreshard.cli.policy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -9,8 +11,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.AllowedHomes;
 import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.util.List;

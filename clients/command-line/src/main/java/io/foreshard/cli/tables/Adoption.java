@@ -1,10 +1,10 @@
 package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import java.util.Collection;
 import java.util.HashMap;

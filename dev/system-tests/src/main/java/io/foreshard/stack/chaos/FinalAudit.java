@@ -1,9 +1,9 @@
 package io.foreshard.stack.chaos;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.ItemId;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.CustomerMoveRecords;
-import io.foreshard.partitions.etcd.MigrationRecords;
 import io.foreshard.stack.DirectStores;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.foreshard.stack.chaos;
 
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.chaos.Violation.Kind;
 import java.util.ArrayList;

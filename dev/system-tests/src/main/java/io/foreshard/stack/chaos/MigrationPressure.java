@@ -1,14 +1,14 @@
 package io.foreshard.stack.chaos;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.partitions.etcd.ConfiguredEtcd;
-import io.foreshard.partitions.etcd.ControlPlaneException;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;

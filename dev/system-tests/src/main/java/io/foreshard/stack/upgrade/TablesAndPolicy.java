@@ -1,10 +1,10 @@
 package io.foreshard.stack.upgrade;
 
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.partitions.etcd.ConfiguredEtcd;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.servers.Programs;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.StackException;

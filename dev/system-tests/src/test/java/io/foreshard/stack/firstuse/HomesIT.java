@@ -2,11 +2,11 @@ package io.foreshard.stack.firstuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.Role;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Topic;

@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
-import io.foreshard.partitions.etcd.EtcdClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

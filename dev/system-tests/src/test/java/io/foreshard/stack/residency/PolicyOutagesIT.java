@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.PolicyJson;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.operations.KnownPolicies;
 import io.foreshard.operations.Servers;
-import io.foreshard.partitions.etcd.KeyRuleRegister;
-import io.foreshard.partitions.etcd.PolicyRegister;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.SharedKafka;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionStores;
-import io.foreshard.partitions.etcd.ConfiguredEtcd;
-import io.foreshard.partitions.etcd.EtcdClient;
-import io.foreshard.partitions.etcd.ShardMap;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.EtcdServer;

@@ -25,7 +25,6 @@ import io.foreshard.partitions.Standbys;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
-import io.foreshard.partitions.etcd.Located;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;

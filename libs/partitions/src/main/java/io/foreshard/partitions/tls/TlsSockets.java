@@ -1,6 +1,7 @@
 package io.foreshard.partitions.tls;
 
 import io.foreshard.configuration.TlsConfiguration;
+import io.foreshard.tls.ClientTls;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Properties;

@@ -1,5 +1,5 @@
 /**
- * TLS with keys and certificates in PEM files, for all servers that we connect to and for the port of the sidecar.
+ * Gives the drivers of PostgreSQL and Redis their TLS sockets.
  *
  * <p>This package is internal and may change in any release.
  */

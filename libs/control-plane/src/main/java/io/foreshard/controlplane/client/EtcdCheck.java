@@ -1,0 +1,102 @@
+package io.foreshard.controlplane.client;
+
+import io.etcd.jetcd.maintenance.AlarmMember;
+import io.etcd.jetcd.maintenance.AlarmResponse;
+import io.etcd.jetcd.maintenance.AlarmType;
+import io.etcd.jetcd.options.GetOption;
+import io.foreshard.controlplane.client.ControlPlaneException.Code;
+import io.grpc.Status;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Looks for what will stop etcd, or has: alarms, a history that is never compacted, a large database. For one thread. */
+public final class EtcdCheck {
+
+    /** Half of etcd's default quota. */
+    private static final long LARGE_BYTES = 1L << 30;
+
+    /** Below it there may have been no time for a compaction yet. */
+    private static final long YOUNG_REVISIONS = 100_000;
+
+    private final EtcdClient client;
+    private final long youngRevisions;
+
+    public EtcdCheck(EtcdClient client) {
+        this(client, YOUNG_REVISIONS);
+    }
+
+    EtcdCheck(EtcdClient client, long youngRevisions) {
+        this.client = client;
+        this.youngRevisions = youngRevisions;
+    }
+
+    /** Why etcd takes no writes now; empty if it does. */
+    public List<String> alarms() {
+        AlarmResponse answer = client.await(client.call(
+                "list alarms", false, etcd -> etcd.getMaintenanceClient().listAlarms()));
+        long revision = client.revision();
+        return answer.getAlarms().stream()
+                .map(AlarmMember::getAlarmType)
+                .filter(type -> type != AlarmType.NONE)
+                .distinct()
+                .map(type -> type == AlarmType.NOSPACE
+                        ? "its database quota is used up, and it takes no writes: run " + etcdctl("compact " + revision)
+                                + ", " + etcdctl("defrag") + " and " + etcdctl("alarm disarm")
+                        : "alarm " + type + ": a member's data is damaged; replace that member")
+                .toList();
+    }
+
+    private String etcdctl(String command) {
+        String endpoints =
+                client.options().endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+        return "'etcdctl --endpoints=" + endpoints + " " + command + "'";
+    }
+
+    /** What will go wrong if nothing is changed. */
+    public List<String> warnings() {
+        List<String> found = new ArrayList<>();
+        if (keepsAllHistory()) {
+            found.add("its history is never compacted and will fill the database: start each member with"
+                    + " --auto-compaction-retention=1h, and run " + etcdctl("compact " + client.revision()));
+        }
+        for (URI endpoint : client.options().endpoints()) {
+            try {
+                var status = client.call(
+                        "ask " + endpoint + " for its status",
+                        false,
+                        etcd -> etcd.getMaintenanceClient().statusMember(endpoint.toString()));
+                long bytes = client.await(status).getDbSize();
+                if (bytes > LARGE_BYTES) {
+                    found.add("the database of " + endpoint + " has " + (bytes >> 20)
+                            + " MiB, and etcd takes no writes at its quota (2048 MiB by default): defragment it, or"
+                            + " raise --quota-backend-bytes");
+                }
+            } catch (ControlPlaneException e) {
+                // Some versions, such as 3.5.30, report their status to root only. A member that refuses has answered.
+                if (Status.fromThrowable(e).getCode() != Status.Code.PERMISSION_DENIED) {
+                    found.add("member " + endpoint + " does not answer: " + e.getMessage());
+                }
+            }
+        }
+        return found;
+    }
+
+    private boolean keepsAllHistory() {
+        if (client.revision() < youngRevisions) {
+            return false;
+        }
+        try {
+            var unused = client.await(client.get(
+                    client.keys().rule(),
+                    GetOption.builder().withRevision(1).withCountOnly(true).build()));
+            return true;
+        } catch (ControlPlaneException e) {
+            if (e.code() == Code.COMPACTED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

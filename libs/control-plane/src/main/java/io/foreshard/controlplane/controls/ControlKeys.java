@@ -1,0 +1,299 @@
+package io.foreshard.controlplane.controls;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.client.WatchedKeys;
+import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The operators' keys: pause, resume, hold, cancel, drain, limits, and the watch that executors keep on them. Thread-safe; writes block. */
+public final class ControlKeys {
+
+    /** Migrations that one executor works on at a time. */
+    public static final String MAX_MIGRATIONS = "max-migrations";
+    /** Items frozen at a time, of one executor. */
+    public static final String MAX_FROZEN = "max-frozen";
+    /** Bytes copied into one partition per second, by all executors. */
+    public static final String COPY_BYTES_PER_SECOND = "copy-bytes-per-second";
+
+    /** Every limit that can be set. */
+    public static final List<String> LIMITS = List.of(MAX_MIGRATIONS, MAX_FROZEN, COPY_BYTES_PER_SECOND);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ControlKeys.class);
+    private static final String PAUSE_ALL = "pause/all";
+    private static final String PAUSE_REGION = "pause/region/";
+    private static final String PAUSE_ITEM = "pause/item/";
+    private static final String HOLD = "hold/";
+    private static final String CANCEL = "cancel/";
+    private static final String DRAIN = "drain/";
+    public static final String EVACUATE = "evacuate/";
+    private static final String LIMIT = "limit/";
+    private static final Map<String, ControlEntry.Kind> KINDS = Map.of(
+            PAUSE_ALL, ControlEntry.Kind.PAUSE_ALL,
+            PAUSE_REGION, ControlEntry.Kind.PAUSE_REGION,
+            PAUSE_ITEM, ControlEntry.Kind.PAUSE_ITEM,
+            HOLD, ControlEntry.Kind.HOLD,
+            DRAIN, ControlEntry.Kind.DRAIN,
+            EVACUATE, ControlEntry.Kind.EVACUATION,
+            LIMIT, ControlEntry.Kind.LIMIT);
+
+    private final EtcdClient client;
+    private final String author;
+    private final String prefix;
+
+    public ControlKeys(EtcdClient client) {
+        this(client, "");
+    }
+
+    /** @param author is stored, with the time, in everything that is set; earlier releases ignore both */
+    public ControlKeys(EtcdClient client, String author) {
+        this.client = client;
+        this.author = author;
+        this.prefix = client.keys().controls();
+    }
+
+    public void pauseAll(String reason) {
+        put(PAUSE_ALL, signed(Json.object().put("reason", reason)));
+    }
+
+    public void pause(Region region, String reason) {
+        put(PAUSE_REGION + region, signed(Json.object().put("reason", reason)));
+    }
+
+    public void pause(ItemId item, String reason) {
+        put(PAUSE_ITEM + item.key(), signed(Json.object().put("reason", reason)));
+    }
+
+    /** Lets an item be copied and followed, but not cut over. */
+    public void hold(ItemId item, String reason) {
+        put(HOLD + item.key(), signed(Json.object().put("reason", reason)));
+    }
+
+    public void endHold(ItemId item) {
+        delete(HOLD + item.key());
+    }
+
+    /** Wants this migration aborted; without effect once it is committed, and on any other migration of the item. */
+    public void cancel(ItemId item, String migrationId, String reason) {
+        put(
+                CANCEL + item.key(),
+                signed(Json.object().put("migration", migrationId).put("reason", reason)));
+    }
+
+    /** Withdraws the cancellation, when it is done or too late. */
+    public void endCancel(ItemId item) {
+        delete(CANCEL + item.key());
+    }
+
+    /** Lets nothing more move into a partition. It ends an evacuation. */
+    public void drain(PartitionId partition, String reason) {
+        client.change(
+                "drain " + partition,
+                List.of(),
+                Ops.put(prefix + DRAIN + partition, signed(Json.object().put("reason", reason))),
+                Ops.delete(prefix + EVACUATE + partition));
+    }
+
+    /** Drains a partition, and has the executors move everything out of it. Those of earlier releases see a drain only. */
+    public void evacuate(PartitionId partition, String reason) {
+        ByteSequence value = signed(Json.object().put("reason", reason));
+        client.change(
+                "evacuate " + partition,
+                List.of(),
+                Ops.put(prefix + DRAIN + partition, value),
+                Ops.put(prefix + EVACUATE + partition, value));
+    }
+
+    public void endDrain(PartitionId partition) {
+        client.change(
+                "end the drain of " + partition,
+                List.of(),
+                Ops.delete(prefix + DRAIN + partition),
+                Ops.delete(prefix + EVACUATE + partition));
+    }
+
+    public void resumeAll() {
+        delete(PAUSE_ALL);
+    }
+
+    public void resume(Region region) {
+        delete(PAUSE_REGION + region);
+    }
+
+    public void resume(ItemId item) {
+        delete(PAUSE_ITEM + item.key());
+    }
+
+    /** @param name one of {@link #LIMITS} */
+    public void limit(String name, long value, String reason) {
+        if (!LIMITS.contains(name) || value < 0) {
+            throw new IllegalArgumentException(
+                    "limit " + name + " = " + value + ": expected one of " + LIMITS + " and no negative value");
+        }
+        put(LIMIT + name, signed(Json.object().put("value", value).put("reason", reason)));
+    }
+
+    public void unlimit(String name) {
+        delete(LIMIT + name);
+    }
+
+    /** What is set now. */
+    public OperatorControls read() {
+        Map<String, KeyValue> values = new HashMap<>();
+        for (KeyValue stored : client.list(prefix)) {
+            values.put(Keys.text(stored.getKey()).substring(prefix.length()), stored);
+        }
+        return controls(values, false);
+    }
+
+    /** Returns the pauses, holds, drains and limits, ordered by kind and subject. */
+    public List<ControlEntry> entries() {
+        List<ControlEntry> entries = new ArrayList<>();
+        for (KeyValue stored : client.list(prefix)) {
+            String name = Keys.text(stored.getKey()).substring(prefix.length());
+            KINDS.forEach((start, kind) -> {
+                if (name.startsWith(start)) {
+                    entries.add(entry(kind, name.substring(start.length()), stored));
+                }
+            });
+        }
+        // An evacuation has both keys, and counts only as long as its drain does.
+        Set<String> drained = subjects(entries, ControlEntry.Kind.DRAIN);
+        Set<String> evacuated = subjects(entries, ControlEntry.Kind.EVACUATION);
+        return entries.stream()
+                .filter(entry -> entry.kind() != ControlEntry.Kind.DRAIN || !evacuated.contains(entry.subject()))
+                .filter(entry -> entry.kind() != ControlEntry.Kind.EVACUATION || drained.contains(entry.subject()))
+                .sorted(Comparator.comparing(ControlEntry::kind).thenComparing(ControlEntry::subject))
+                .toList();
+    }
+
+    private static Set<String> subjects(List<ControlEntry> entries, ControlEntry.Kind kind) {
+        return entries.stream()
+                .filter(entry -> entry.kind() == kind)
+                .map(ControlEntry::subject)
+                .collect(Collectors.toSet());
+    }
+
+    private static ControlEntry entry(ControlEntry.Kind kind, String subject, KeyValue stored) {
+        try {
+            return Json.read(
+                    stored,
+                    node -> new ControlEntry(
+                            kind,
+                            subject,
+                            Json.optionalText(node, "reason").orElse(""),
+                            Json.optionalText(node, "by"),
+                            Json.optionalInstant(node, "since"),
+                            node.has("value") ? OptionalLong.of(Json.number(node, "value")) : OptionalLong.empty()));
+        } catch (ControlPlaneException e) {
+            return new ControlEntry(kind, subject, "unknown", Optional.empty(), Optional.empty(), OptionalLong.empty());
+        }
+    }
+
+    /** Follows what is set. The listener gets each new state and must not block. */
+    public WatchedKeys<KeyValue> watch(Consumer<OperatorControls> listener) {
+        return new WatchedKeys<>(
+                client,
+                prefix,
+                stored -> stored,
+                snapshot -> listener.accept(controls(snapshot.values(), snapshot.inDoubt())));
+    }
+
+    private static OperatorControls controls(Map<String, KeyValue> values, boolean inDoubt) {
+        Map<Region, String> regions = new HashMap<>();
+        Map<ItemId, String> items = new HashMap<>();
+        Map<ItemId, String> held = new HashMap<>();
+        Map<ItemId, Cancellation> cancelled = new HashMap<>();
+        Set<PartitionId> draining = new HashSet<>();
+        Set<PartitionId> evacuating = new HashSet<>();
+        Map<String, Long> limits = new HashMap<>();
+        values.forEach((name, stored) -> {
+            try {
+                if (name.startsWith(PAUSE_REGION)) {
+                    regions.put(new Region(name.substring(PAUSE_REGION.length())), reason(stored));
+                } else if (name.startsWith(PAUSE_ITEM)) {
+                    items.put(ItemId.parse(name.substring(PAUSE_ITEM.length())), reason(stored));
+                } else if (name.startsWith(HOLD)) {
+                    held.put(ItemId.parse(name.substring(HOLD.length())), reason(stored));
+                } else if (name.startsWith(CANCEL)) {
+                    cancelled.put(ItemId.parse(name.substring(CANCEL.length())), cancellation(stored));
+                } else if (name.startsWith(DRAIN)) {
+                    draining.add(new PartitionId(name.substring(DRAIN.length())));
+                } else if (name.startsWith(EVACUATE)) {
+                    evacuating.add(new PartitionId(name.substring(EVACUATE.length())));
+                } else if (name.startsWith(LIMIT)) {
+                    limits.put(name.substring(LIMIT.length()), Json.number(stored, "value"));
+                }
+            } catch (RuntimeException e) {
+                LOG.warn("operator setting {} is left out: {}", name, e.getMessage());
+            }
+        });
+        evacuating.retainAll(draining); // the command line of an earlier release ends the drain only
+        return new OperatorControls(
+                values.containsKey(PAUSE_ALL), regions, items, held, cancelled, draining, evacuating, limits, inDoubt);
+    }
+
+    private static Cancellation cancellation(KeyValue stored) {
+        return Json.read(
+                stored,
+                node -> new Cancellation(
+                        Json.text(node, "migration"),
+                        Json.optionalText(node, "by"),
+                        Json.optionalText(node, "reason").orElse("")));
+    }
+
+    /** A pause holds even if its reason cannot be read. */
+    private static String reason(KeyValue stored) {
+        try {
+            String reason = Json.text(stored, "reason");
+            return reason.isEmpty() ? "by an operator" : reason;
+        } catch (ControlPlaneException e) {
+            return "unknown";
+        }
+    }
+
+    private ByteSequence signed(ObjectNode value) {
+        if (!author.isEmpty()) {
+            value.put("by", author);
+        }
+        return Json.bytes(value.put("since", System.currentTimeMillis()));
+    }
+
+    private void put(String name, ByteSequence value) {
+        client.change("set " + prefix + name, List.of(), Ops.put(prefix + name, value));
+    }
+
+    /** The keys of what is set for the items of one customer. */
+    public List<String> keysOf(String customerId) {
+        return Stream.of(PAUSE_ITEM, HOLD, CANCEL)
+                .flatMap(kind -> client.list(prefix + kind + customerId + ":").stream())
+                .map(stored -> Keys.text(stored.getKey()))
+                .toList();
+    }
+
+    private void delete(String name) {
+        client.change("delete " + prefix + name, List.of(), Ops.delete(prefix + name));
+    }
+}

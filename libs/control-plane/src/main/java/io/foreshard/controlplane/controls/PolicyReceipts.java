@@ -1,0 +1,165 @@
+package io.foreshard.controlplane.controls;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.op.Op;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.Ops;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which revision of the policies each process obeys. An executor starts nothing without its lease, so its receipt ends with the lease. A sidecar keeps
+ * serving, so a copy of its receipt stays until it stops in good order or another one takes its address. Thread-safe; calls block.
+ */
+public final class PolicyReceipts {
+
+    private final EtcdClient client;
+    private final Keys keys;
+
+    /**
+     * Identifies an executor or a sidecar.
+     *
+     * @param addressOrNull where a sidecar listens; absent for an executor
+     */
+    public record Signer(String name, @Nullable ListeningAddress addressOrNull) {
+
+        public static Signer executor(String id) {
+            return new Signer(id, null);
+        }
+
+        public Optional<ListeningAddress> address() {
+            return Optional.ofNullable(addressOrNull);
+        }
+
+        public boolean isExecutor() {
+            return addressOrNull == null;
+        }
+
+        public String describe() {
+            return address().map(at -> "sidecar " + name + " on " + at.host()).orElse("executor " + name);
+        }
+    }
+
+    /**
+     * States what one process obeys.
+     *
+     * @param fences those of table groups into which an executor has written this revision
+     */
+    public record Receipt(Signer signer, long lease, long revision, Set<String> fences) {}
+
+    /**
+     * Lists all processes that may be running.
+     *
+     * @param leased the receipts of those that hold a lease
+     * @param lapsed the receipts of sidecars that were killed or are cut off from etcd
+     * @param unsigned describes those that hold a lease and have no receipt
+     */
+    public record Roll(List<Receipt> leased, List<Receipt> lapsed, List<String> unsigned) {}
+
+    public PolicyReceipts(EtcdClient client) {
+        this.client = client;
+        this.keys = client.keys();
+    }
+
+    /** Records the receipt if its revision is still the latest, and returns whether it was. So no change overlooks a process that is just joining. */
+    public boolean sign(Receipt receipt) {
+        ByteSequence value = encode(receipt);
+        List<Op> puts = new ArrayList<>();
+        puts.add(Ops.putUnderLease(keys.policyReceipts() + Long.toHexString(receipt.lease()), value, receipt.lease()));
+        receipt.signer().address().ifPresent(address -> puts.add(Ops.put(keyOf(address), value)));
+        return client.change(
+                        "record the policies that " + receipt.signer().describe() + " obeys",
+                        List.of(Ops.unchanged(keys.policyRevision(), receipt.revision())),
+                        puts.toArray(Op[]::new))
+                .isSucceeded();
+    }
+
+    /** Deletes the lasting receipt of a sidecar that has ended, unless a successor has replaced it. */
+    public void forget(Receipt receipt) {
+        receipt.signer()
+                .address()
+                .flatMap(address -> client.find(keyOf(address)))
+                .filter(entry -> decode(entry).lease() == receipt.lease())
+                .ifPresent(entry -> {
+                    String key = Keys.text(entry.getKey());
+                    client.change(
+                            "forget " + receipt.signer().describe(),
+                            List.of(Ops.unchanged(key, entry.getModRevision())),
+                            Ops.delete(key));
+                });
+    }
+
+    public Roll roll() {
+        Map<Long, String> unsigned = members();
+        Map<Long, Receipt> leased = new TreeMap<>();
+        List<Receipt> lapsed = new ArrayList<>();
+        for (KeyValue entry : client.list(keys.policyReceipts())) {
+            if (entry.getLease() == 0) {
+                lapsed.add(decode(entry));
+            } else {
+                leased.put(entry.getLease(), decode(entry));
+            }
+        }
+        lapsed.removeIf(receipt -> leased.containsKey(receipt.lease()));
+        unsigned.keySet().removeAll(leased.keySet());
+        return new Roll(List.copyOf(leased.values()), lapsed, List.copyOf(unsigned.values()));
+    }
+
+    /** Returns the processes by their leases. A sidecar of release 0.1 or 0.2 shows only while it publishes a change log. */
+    private Map<Long, String> members() {
+        Map<Long, String> members = new TreeMap<>();
+        client.list(keys.members())
+                .forEach(entry -> members.put(entry.getLease(), "executor " + Json.text(entry, "id")));
+        client.list(keys.sidecars())
+                .forEach(entry -> members.put(entry.getLease(), "sidecar " + Json.text(entry, "id")));
+        client.list(keys.election("change-publisher-"))
+                .forEach(entry -> members.putIfAbsent(entry.getLease(), "sidecar " + Json.text(entry, "leader")));
+        return members;
+    }
+
+    private String keyOf(ListeningAddress address) {
+        return keys.sidecarReceipts() + address.host() + "/" + address.bindAddress() + "/" + address.port();
+    }
+
+    private static ByteSequence encode(Receipt receipt) {
+        ObjectNode value = Json.object()
+                .put("name", receipt.signer().name())
+                .put("lease", receipt.lease())
+                .put("revision", receipt.revision());
+        ArrayNode fences = value.putArray("fences");
+        receipt.fences().forEach(fences::add);
+        receipt.signer()
+                .address()
+                .ifPresent(at -> value.put("host", at.host())
+                        .put("bindAddress", at.bindAddress())
+                        .put("port", at.port()));
+        return Json.bytes(value);
+    }
+
+    private static Receipt decode(KeyValue entry) {
+        return Json.read(entry, node -> {
+            Set<String> fences = new TreeSet<>();
+            node.path("fences").forEach(fence -> fences.add(fence.asText()));
+            ListeningAddress address = Json.optionalText(node, "host")
+                    .map(host ->
+                            new ListeningAddress(host, Json.text(node, "bindAddress"), (int) Json.number(node, "port")))
+                    .orElse(null);
+            return new Receipt(
+                    new Signer(Json.text(node, "name"), address),
+                    Json.number(node, "lease"),
+                    Json.number(node, "revision"),
+                    fences);
+        });
+    }
+}

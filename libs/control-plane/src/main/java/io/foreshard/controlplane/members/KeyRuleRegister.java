@@ -1,0 +1,126 @@
+package io.foreshard.controlplane.members;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.op.Op;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.client.WatchedKeys;
+import io.foreshard.core.keys.KeyRule;
+import io.foreshard.core.keys.KeyRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The key rules under which the stored data was written, and the sidecars that use them. A sidecar joins and changes the rules by the same compare-and-swap, so
+ * no change can overlook a sidecar that is just starting. Thread-safe; calls block.
+ */
+public final class KeyRuleRegister {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeyRuleRegister.class);
+
+    private final EtcdClient client;
+    private final String key;
+
+    /**
+     * What etcd holds. A deployment without the key has no rules.
+     *
+     * @param revision changes whenever a sidecar joins
+     */
+    public record Registered(KeyRules rules, long revision) {}
+
+    public KeyRuleRegister(EtcdClient client) {
+        this.client = client;
+        this.key = client.keys().keyRules();
+    }
+
+    public Registered read() {
+        return client.find(key)
+                .map(stored -> new Registered(decode(stored), stored.getModRevision()))
+                .orElseGet(() -> new Registered(KeyRules.NONE, 0));
+    }
+
+    /** The names of the running sidecars. Those of earlier releases do not join, and are recognized by the change logs that they publish. */
+    public Set<String> sidecars() {
+        return new TreeSet<>(runningSidecars());
+    }
+
+    /** Returns the same with one entry per process. Sidecars in different containers can have the same name. */
+    public List<String> runningSidecars() {
+        List<String> names = new ArrayList<>();
+        client.list(client.keys().sidecars()).forEach(stored -> names.add(Json.text(stored, "id")));
+        for (KeyValue stored : client.list(client.keys().election("change-publisher-"))) {
+            String leader = Json.text(stored, "leader");
+            if (!names.contains(leader)) {
+                names.add(leader);
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Records the rules, and the sidecar for as long as it holds its lease.
+     *
+     * @return false if another sidecar has joined since {@code seen} was read, in which case nothing is recorded
+     */
+    public boolean join(Registered seen, KeyRules rules, String sidecar, SessionLease lease) {
+        ObjectNode value = Json.object();
+        ArrayNode texts = value.putArray("rules");
+        rules.rules().forEach(rule -> texts.add(rule.toString()));
+        return client.change(
+                        "register the key rules of sidecar " + sidecar,
+                        List.of(Ops.unchanged(key, seen.revision())),
+                        Ops.put(key, Json.bytes(value)),
+                        member(sidecar, lease.require()))
+                .isSucceeded();
+    }
+
+    /** Records the sidecar again whenever it gets a new lease. */
+    public void stay(String sidecar, SessionLease lease) {
+        lease.listen(new SessionLease.Listener() {
+            @Override
+            public void onHeld(long leaseId) {
+                EtcdClient.whenDone(
+                        client.transact(
+                                "register sidecar " + sidecar, List.of(), List.of(member(sidecar, leaseId)), List.of()),
+                        answer -> LOG.debug("sidecar {} is registered", sidecar),
+                        failure -> LOG.warn("sidecar {} is not registered: {}", sidecar, failure.getMessage()));
+            }
+
+            @Override
+            public void onLost() {
+                LOG.debug("sidecar {} counts as stopped until its lease is back", sidecar);
+            }
+        });
+    }
+
+    /** The listener gets the recorded rules whenever they may have changed, and must not block. */
+    public WatchedKeys<KeyRules> watch(Consumer<KeyRules> listener) {
+        return new WatchedKeys<>(
+                client,
+                key,
+                KeyRuleRegister::decode,
+                snapshot -> Optional.ofNullable(snapshot.values().get("")).ifPresent(listener));
+    }
+
+    private Op member(String sidecar, long leaseId) {
+        return Ops.putUnderLease(client.keys().sidecars() + Long.toHexString(leaseId), Json.of("id", sidecar), leaseId);
+    }
+
+    private static KeyRules decode(KeyValue stored) {
+        return Json.read(stored, node -> {
+            List<KeyRule> rules = new ArrayList<>();
+            node.path("rules").forEach(text -> rules.add(KeyRule.parse(text.asText())));
+            return new KeyRules(rules);
+        });
+    }
+}

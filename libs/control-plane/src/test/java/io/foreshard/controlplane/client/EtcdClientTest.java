@@ -1,0 +1,57 @@
+package io.foreshard.controlplane.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.etcd.jetcd.options.GetOption;
+import io.foreshard.controlplane.client.ControlPlaneException.Code;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class EtcdClientTest {
+
+    /** Against a server of its own that takes connections and never answers. */
+    @Test
+    void aLeaseIsKeptAliveHoweverManyCallsAreUnderWay() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                EtcdClient client =
+                        EtcdClient.open(EtcdOptions.of(List.of(URI.create("http://127.0.0.1:" + silent.getLocalPort())))
+                                .withCallTimeout(Duration.ofHours(1)))) {
+            for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT; i++) {
+                var unused = client.get("/key", GetOption.DEFAULT);
+            }
+            assertEquals(Code.OVERLOADED, failure(client.get("/key", GetOption.DEFAULT)));
+            assertFalse(client.keepAlive(1).isDone(), "it is sent, and waits for its answer");
+        }
+    }
+
+    /** Against two servers of its own that never answer, as when all members are slow. */
+    @Test
+    void readsThatWaitLongTakeNoPlacesFromNewOnesWhileThereAreMany() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                EtcdClient client = EtcdClient.open(EtcdOptions.of(List.of(
+                                URI.create("http://127.0.0.1:" + silent.getLocalPort()),
+                                URI.create("http://127.0.0.1:" + other.getLocalPort())))
+                        .withCallTimeout(Duration.ofHours(1)))) {
+            for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT * 3 / 4; i++) {
+                var unused = client.get("/key", GetOption.DEFAULT);
+            }
+            TimeUnit.SECONDS.sleep(2); // others are asked after 0.5 and 1.5 s
+            assertFalse(client.get("/key", GetOption.DEFAULT).isDone());
+        }
+    }
+
+    private static Code failure(CompletableFuture<?> call) {
+        return EtcdFailures.known(assertThrows(CompletionException.class, call::join))
+                .code();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.foreshard.controlplane.controls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.configuration.PolicyJson;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Fixtures;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
+import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
+import io.foreshard.controlplane.controls.PolicyRegister.Stored;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.servers.EtcdServer;
+import io.foreshard.servers.TemporaryFolder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PolicyRegisterIT {
+
+    private final Resources resources = new Resources();
+    private final TemporaryFolder folder = resources.add(TemporaryFolder.create("policy-register-it"));
+    private final EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
+    private final EtcdClient client = resources.add(EtcdClient.connect(Fixtures.options(etcd, "/foreshard")));
+    private final PolicyRegister register = new PolicyRegister(client);
+
+    @AfterEach
+    void stop() {
+        resources.close();
+    }
+
+    private static PolicyVersions policies(int count) {
+        return PolicyVersions.NONE.with(IntStream.range(0, count)
+                .mapToObj(number ->
+                        PlacementPolicy.newBuilder().setId("ü " + number).build())
+                .map(policy -> PolicyVersions.NONE.change(policy.getId(), PolicyJson.text(policy), Instant.EPOCH))
+                .toList());
+    }
+
+    @Test
+    void more_policies_than_fit_into_a_transaction_are_stored_and_a_late_writer_undoes_no_removal() {
+        PolicyVersions all = policies(130);
+        Stored first = register.store(Stored.NOTHING, all, true);
+        assertEquals(new Stored(all, all.byName().keySet(), register.revision(), true), first);
+
+        Stored second = register.store(first, all.with(List.of(all.change("ü 1", null, Instant.EPOCH))), true);
+        assertFalse(second.names().contains("ü 1"));
+        assertEquals(second, register.store(Stored.NOTHING, all, false));
+    }
+
+    @Test
+    void only_the_latest_revision_is_signed_and_the_receipt_of_a_sidecar_outlives_its_lease() {
+        PolicyReceipts receipts = new PolicyReceipts(client);
+        SessionLease lease = resources.add(new SessionLease(client, Duration.ofMinutes(1), Duration.ZERO).start());
+        Signer sidecar = new Signer("us-7", new ListeningAddress("web-1", "127.0.0.1", etcd.port()));
+        long revision = register.store(Stored.NOTHING, policies(1), true).revision();
+        Receipt receipt = new Receipt(sidecar, lease.require(), revision, Set.of());
+
+        assertFalse(receipts.sign(new Receipt(sidecar, lease.require(), revision - 1, Set.of())));
+        assertTrue(receipts.sign(receipt));
+        assertEquals(new PolicyReceipts.Roll(List.of(receipt), List.of(), List.of()), receipts.roll());
+        lease.close();
+        receipts.forget(new Receipt(sidecar, receipt.lease() - 1, revision, Set.of()));
+        assertEquals(new PolicyReceipts.Roll(List.of(), List.of(receipt), List.of()), receipts.roll());
+        receipts.forget(receipt);
+        assertEquals(List.of(), receipts.roll().lapsed());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.controls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.homes;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.members;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.migrations;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.controlplane.shardmap;
+
+import org.jspecify.annotations.NullMarked;

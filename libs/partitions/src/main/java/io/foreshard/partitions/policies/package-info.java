@@ -1,9 +1,0 @@
-/**
- * Keeps the placement policies the same in etcd, in their topic, in the processes and in the fences of table groups.
- *
- * <p>This package is internal and may change in any release.
- */
-@NullMarked
-package io.foreshard.partitions.policies;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.foreshard.partitions.etcd;
-
-import org.jspecify.annotations.NullMarked;

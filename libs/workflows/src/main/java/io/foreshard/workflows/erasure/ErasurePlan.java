@@ -1,0 +1,179 @@
+package io.foreshard.workflows.erasure;
+
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.homes.Erasures.Scope;
+import io.foreshard.controlplane.homes.Evacuations;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.relocation.HomeChoice;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.RowErasure;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What an erasure is going to do, as found before it changes anything. It closes only what knows the customer, since closing writes the id. Immutable.
+ *
+ * @param otherSpellings rows that a table group holds under another spelling of the id, which is another customer for Foreshard
+ * @param interruptedSince when an earlier run began that has not ended
+ */
+public record ErasurePlan(
+        Scope scope, DefaultRule rule, List<ItemId> otherSpellings, Optional<Instant> interruptedSince) {
+
+    /**
+     * Asks etcd and every store.
+     *
+     * @param stores all partitions
+     * @throws StoreException if a store does not answer, or the erasure could not be completed as things are
+     */
+    public static ErasurePlan of(
+            String customerId, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
+        return new Survey(customerId, etcd, stores).plan();
+    }
+
+    /** Whether any store or the map has ever held something of the customer. */
+    public boolean isKnown() {
+        return scope.items().isPresent() || !scope.groups().isEmpty();
+    }
+
+    boolean covers(ItemId item) {
+        return rule.isOfTables(item)
+                ? scope.groups().containsKey(item.itemId())
+                : scope.items().isPresent();
+    }
+
+    /** The partitions in which a table group is installed. */
+    static Map<PartitionId, RowErasure> installations(
+            String group, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
+        Map<PartitionId, RowErasure> found = new TreeMap<>();
+        stores.forEach((id, store) ->
+                store.rowErasure().filter(rows -> rows.isInstalled(group)).ifPresent(rows -> found.put(id, rows)));
+        return found;
+    }
+
+    private static final class Survey {
+
+        private final String customerId;
+        private final EtcdClient etcd;
+        private final Map<PartitionId, ? extends AsyncPartitionStore> stores;
+        private final ShardMap map;
+        private final DefaultRule rule;
+        private final Set<PartitionId> evacuating;
+        private final Map<ItemId, MapEntry> entries = new HashMap<>();
+        private final Set<ItemId> inEtcd = new HashSet<>();
+        private final List<ItemId> otherSpellings = new ArrayList<>();
+
+        Survey(String customerId, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
+            this.customerId = customerId;
+            this.etcd = etcd;
+            this.stores = stores;
+            this.map = new ShardMap(etcd);
+            this.rule = map.rule().orElseThrow(() -> refused("etcd holds no default rule; run foreshard init"));
+            this.evacuating = new ControlKeys(etcd).read().evacuating();
+        }
+
+        ErasurePlan plan() {
+            if (stores.containsKey(Erasures.CLOSED)) {
+                throw refused("no partition may have the name " + Erasures.CLOSED);
+            }
+            if (!new Evacuations(etcd).handovers().isEmpty()) {
+                throw refused("a partition is leaving the default rule; try again when its evacuation moves customers");
+            }
+            Set<PartitionId> named = readEtcd();
+            named.remove(Erasures.CLOSED);
+            named.removeAll(stores.keySet());
+            if (!named.isEmpty()) {
+                throw refused("the configuration lacks " + named + ", where the customer may have data");
+            }
+            stores.values().forEach(store -> store.initialize(rule));
+
+            Map<String, PartitionId> groups = new TreeMap<>();
+            for (String group : rule.tableGroups().keySet()) {
+                if (ItemId.violation(customerId, group).isEmpty()) {
+                    homeOfRows(new ItemId(customerId, group)).ifPresent(home -> groups.put(group, home));
+                }
+            }
+            return new ErasurePlan(
+                    new Scope(customerId, homeOfItems(), groups),
+                    rule,
+                    List.copyOf(otherSpellings),
+                    Optional.ofNullable(new Erasures(etcd).unfinished().get(customerId)));
+        }
+
+        /** Returns the partitions that the rule, the customer's entries and its migrations name. */
+        private Set<PartitionId> readEtcd() {
+            Set<PartitionId> named = new HashSet<>(rule.partitions());
+            named.addAll(rule.tableGroups().values());
+            map.customer(customerId).ifPresent(entry -> named.add(entry.home().partition()));
+            map.items(customerId).forEach(one -> one.entry().ifPresent(entry -> entries.put(one.item(), entry)));
+            entries.values().forEach(entry -> named.add(entry.home().partition()));
+            inEtcd.addAll(entries.keySet());
+            new MigrationRecords(etcd).ofCustomer(customerId).forEach(stored -> {
+                inEtcd.add(stored.record().item());
+                named.addAll(List.of(
+                        stored.record().sourceHome().partition(),
+                        stored.record().target()));
+            });
+            return named;
+        }
+
+        private Optional<PartitionId> homeOfItems() {
+            Optional<MapEntry> entry = map.customer(customerId);
+            boolean isKnown = entry.isPresent()
+                    || inEtcd.stream().anyMatch(item -> !rule.isOfTables(item))
+                    || new Erasures(etcd).isBeingAssigned(customerId)
+                    || stores.values().stream()
+                            .anyMatch(store -> !store.listKnown(customerId, Optional.empty(), 1)
+                                    .isEmpty());
+            return isKnown
+                    ? Optional.of(nextHome(entry, rule.homeOf(customerId).partition(), stores.keySet()))
+                    : Optional.empty();
+        }
+
+        private Optional<PartitionId> homeOfRows(ItemId item) {
+            Map<PartitionId, RowErasure> installations = installations(item.itemId(), stores);
+            PartitionId adopted = rule.homeOf(item).partition();
+            RowErasure first = Optional.ofNullable(installations.get(adopted))
+                    .orElseThrow(() -> refused("run foreshard tables install " + item.itemId() + " for " + adopted));
+            Optional<ItemId> spelled = first.spelling(item)
+                    .filter(id -> ItemId.violation(id, item.itemId()).isEmpty())
+                    .map(id -> new ItemId(id, item.itemId()))
+                    .filter(rows -> inEtcd.contains(rows)
+                            || installations.values().stream().anyMatch(one -> one.knows(rows)));
+            if (!spelled.equals(Optional.of(item))) {
+                spelled.ifPresent(otherSpellings::add);
+                return Optional.empty();
+            }
+            installations.values().forEach(one -> one.requireErasable(item));
+            return Optional.of(nextHome(Optional.ofNullable(entries.get(item)), adopted, installations.keySet()));
+        }
+
+        private PartitionId nextHome(Optional<MapEntry> entry, PartitionId byRule, Set<PartitionId> able) {
+            Optional<PartitionId> present =
+                    entry.flatMap(one -> one.home().partition().equals(Erasures.CLOSED)
+                            ? one.previous()
+                            : Optional.of(one.home().partition()));
+            return HomeChoice.afterErasure(present, byRule, able, evacuating)
+                    .orElseThrow(
+                            () -> refused(byRule + " is being evacuated; try again when it has left the default rule"));
+        }
+
+        private static StoreException refused(String why) {
+            return new StoreException(StoreException.Code.BROKEN, why, null);
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.foreshard.workflows.policies;
+
+import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.PolicyJson;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
+import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.controls.PolicyRegister.Stored;
+import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.PolicyVersion;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Task;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an executor or a sidecar on the newest policies that etcd or the topic has shown it, and records that in etcd. It gives etcd the versions that are
+ * missing there, and an executor does the same for the topic. That needs no election, because a repeated or late version changes nothing.
+ *
+ * <p>{@link #followEtcd} and {@link #followTopic} each do one round. They run as two tasks, so that a silent server does not hold up the other one.
+ */
+public final class PolicyFollower implements AutoCloseable {
+
+    /** Each round makes one small request while nothing changes. */
+    private static final Duration ETCD_EVERY = Duration.ofMillis(250);
+
+    /** A program that publishes a policy gets no confirmation, and relies on its taking effect within a second. */
+    private static final Duration TOPIC_EVERY = Duration.ofMillis(100);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PolicyFollower.class);
+
+    /** A topic that was created anew can end at the same offset, so it is read after this many rounds in any case. */
+    private static final int MAX_SKIPPED_READS = 300;
+
+    private final PolicyRegister register;
+    private final PolicyReceipts receipts;
+    private final SessionLease lease;
+    private final PolicyTopic topic;
+    private final Signer signer;
+    private final Listener listener;
+    private final LimitedLog losses = LimitedLog.oncePerOutage(LOG);
+
+    private volatile PolicyVersions known = PolicyVersions.NONE;
+    private volatile Stored stored = Stored.NOTHING;
+    private volatile Contact withEtcd = Contact.UNTRIED;
+    private volatile Contact withTopic = Contact.UNTRIED;
+    private volatile @Nullable Set<OperatorPolicy> applied;
+    private volatile @Nullable Receipt signed;
+
+    private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
+    private List<String> unreadable = List.of();
+    private int skippedReads;
+
+    /** Applies the policies in a process. */
+    @FunctionalInterface
+    public interface Listener {
+
+        /** Gets all policies after each change. The process obeys them when the call returns. */
+        void apply(Set<OperatorPolicy> policies);
+
+        /** Returns the names of the {@link PolicyFence fences} into which this process has written these policies. */
+        default Set<String> fencesWith(Set<OperatorPolicy> policies) {
+            return Set.of();
+        }
+    }
+
+    /** The best result that a server has given since the start. */
+    private enum Contact {
+        UNTRIED,
+        FAILED,
+        READ
+    }
+
+    /** @param topic is closed with this */
+    public PolicyFollower(EtcdClient etcd, SessionLease lease, PolicyTopic topic, Signer signer, Listener listener) {
+        this.register = new PolicyRegister(etcd);
+        this.receipts = new PolicyReceipts(etcd);
+        this.lease = lease;
+        this.topic = topic;
+        this.signer = signer;
+        this.listener = listener;
+    }
+
+    public List<Task> tasks() {
+        return List.of(
+                Task.every("policies-etcd", ETCD_EVERY, this::followEtcd)
+                        .failureMeans("changes of the policies are not confirmed at present"),
+                Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
+                        .failureMeans("policies that programs publish are not read at present"));
+    }
+
+    /** Returns whether etcd has a receipt under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
+    public boolean hasSigned() {
+        Receipt receipt = signed;
+        return receipt != null && lease.id().equals(OptionalLong.of(receipt.lease()));
+    }
+
+    /** @throws ControlPlaneException if etcd fails; the known policies stay in force */
+    public void followEtcd() {
+        try {
+            if (!hasSigned() || register.revision() != stored.revision()) {
+                take(register.read());
+            }
+        } catch (ControlPlaneException e) {
+            if (withEtcd == Contact.UNTRIED) {
+                withEtcd = Contact.FAILED;
+                learn(PolicyVersions.NONE);
+            }
+            throw e;
+        }
+        boolean complete = withTopic == Contact.READ;
+        take(register.store(stored, known, complete));
+        sign();
+    }
+
+    private synchronized void take(Stored read) {
+        stored = read;
+        withEtcd = Contact.READ;
+        learn(read.versions());
+    }
+
+    private void sign() {
+        Set<OperatorPolicy> policies = applied;
+        OptionalLong leaseId = lease.id();
+        if (policies == null || leaseId.isEmpty()) {
+            return;
+        }
+        Receipt receipt = new Receipt(signer, leaseId.getAsLong(), stored.revision(), listener.fencesWith(policies));
+        if (!receipt.equals(signed) && receipts.sign(receipt)) {
+            signed = receipt;
+        }
+    }
+
+    /** @throws KafkaException if the topic cannot be read; the known policies stay in force */
+    public void followTopic() {
+        try {
+            if (!known.equals(comparedWithTopic) || ++skippedReads > MAX_SKIPPED_READS || topic.hasChanged()) {
+                readTopic();
+            }
+        } catch (KafkaException e) {
+            if (withTopic == Contact.UNTRIED) {
+                withTopic = Contact.FAILED;
+                learn(PolicyVersions.NONE);
+            }
+            throw e;
+        }
+    }
+
+    private void readTopic() {
+        boolean isFirst = withTopic != Contact.READ;
+        PolicyVersions before = known;
+        PolicyTopic.Content content = topic.read();
+        comparedWithTopic = before.importing(content.policies());
+        skippedReads = 0;
+        synchronized (this) {
+            learn(comparedWithTopic);
+            // Only now may the other round take the known versions for complete.
+            withTopic = Contact.READ;
+            learn(PolicyVersions.NONE);
+        }
+        content.unreadable().stream()
+                .filter(line -> !unreadable.contains(line))
+                .forEach(line -> LOG.warn("in the topic of policies, {}", line));
+        unreadable = content.unreadable();
+        if (signer.isExecutor()) {
+            mirror(content.policies().lacking(comparedWithTopic));
+            if (isFirst) {
+                topic.reportUnlessCompacted();
+            }
+        }
+    }
+
+    /** An executor without the right to write has to keep reading, so a failure waits for the next whole read. */
+    private void mirror(List<PolicyVersion> lacking) {
+        if (lacking.isEmpty()) {
+            return;
+        }
+        try {
+            topic.publish(lacking);
+            LOG.warn("the topic lacked {} policies, which were published again", lacking.size());
+        } catch (KafkaException e) {
+            LOG.warn("the topic lacks {} policies; run 'foreshard init': {}", lacking.size(), e.getMessage());
+        }
+    }
+
+    private synchronized void learn(PolicyVersions versions) {
+        PolicyVersions before = known;
+        known = before.with(versions);
+        if (applied == null ? !knowsAll() : known.equals(before)) {
+            return;
+        }
+        Set<OperatorPolicy> policies = PolicyJson.parseAll(known).values().stream()
+                .map(PoliciesInForce::toPolicy)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!policies.equals(applied)) {
+            listener.apply(policies);
+            applied = policies;
+        }
+    }
+
+    /** Either server may have lost its data, so both are asked first. A sidecar starts with one answer; an executor needs both servers anyway. */
+    private boolean knowsAll() {
+        if (withEtcd == Contact.UNTRIED || withTopic == Contact.UNTRIED) {
+            return false;
+        }
+        List<String> lost = known.unknownOf(stored.names());
+        if (!lost.isEmpty() && withTopic == Contact.READ) {
+            losses.warn(
+                    "policies {} were set and are neither in etcd nor in the topic, so nothing is created or moved; run"
+                            + " 'foreshard policy set' or 'policy remove' for each of them",
+                    lost);
+        }
+        boolean answered = signer.isExecutor()
+                ? withEtcd == Contact.READ && withTopic == Contact.READ
+                : stored.complete() || withTopic == Contact.READ;
+        return answered && lost.isEmpty();
+    }
+
+    /** The process must have stopped taking requests, since later changes do not wait for it. */
+    @Override
+    public void close() {
+        try (topic) {
+            Receipt receipt = signed;
+            if (receipt != null && lease.isHeld()) {
+                receipts.forget(receipt);
+            }
+        } catch (ControlPlaneException e) {
+            LOG.warn("'foreshard policy set' may report {} as missing: {}", signer.describe(), e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.workflows.homes;
+
+import org.jspecify.annotations.NullMarked;
