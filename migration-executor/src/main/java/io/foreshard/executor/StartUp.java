@@ -5,7 +5,7 @@ import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.placement.AllowedHomes;
+import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.executor.customers.CustomerHomes;
 import io.foreshard.executor.customers.CustomerMover;
 import io.foreshard.executor.customers.CustomerRequests;

@@ -20,7 +20,7 @@ import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.keys.KeyRules;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;

@@ -3,7 +3,7 @@ package io.foreshard.sidecar.policy;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.PartitionChooser;
+import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.relocation.Targets;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar.policy;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.placement.PartitionState;
+import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.topics.TopicHandler;
 import java.time.Duration;

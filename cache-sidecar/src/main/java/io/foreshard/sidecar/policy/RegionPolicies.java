@@ -4,7 +4,7 @@ import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.sidecar.items.Key;
 import java.util.Collection;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.AllowedHomes;
+import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.runtime.DaemonThreads;

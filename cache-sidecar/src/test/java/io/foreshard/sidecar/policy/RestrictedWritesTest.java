@@ -10,7 +10,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
-import io.foreshard.core.placement.AllowedHomes;
+import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;

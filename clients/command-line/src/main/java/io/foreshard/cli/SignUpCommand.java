@@ -7,7 +7,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.operations.OperatorRequests;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Resources;

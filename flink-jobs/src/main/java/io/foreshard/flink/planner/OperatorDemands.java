@@ -1,9 +1,9 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.configuration.PoliciesInForce;
-import io.foreshard.core.placement.PartitionBoard;
+import io.foreshard.core.capacity.PartitionBoard;
 import io.foreshard.core.placement.PlacementConstraints;
-import io.foreshard.core.placement.PolicySet;
+import io.foreshard.core.policy.PolicySet;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PlacementPolicy;

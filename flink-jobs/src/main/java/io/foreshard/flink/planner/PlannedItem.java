@@ -2,7 +2,7 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.ItemPlacement;
-import io.foreshard.core.placement.StayBook;
+import io.foreshard.core.placement.ledger.StayBook;
 import io.foreshard.core.window.UnlockedStreams;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.placement.Stay;
+import io.foreshard.core.placement.ledger.Stay;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
 

@@ -5,7 +5,7 @@ import io.foreshard.configuration.PoliciesInForce;
 import io.foreshard.configuration.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.core.placement.PolicySet;
+import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.policy.PublishedPolicies;

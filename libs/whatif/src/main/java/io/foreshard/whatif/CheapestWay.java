@@ -1,8 +1,8 @@
 package io.foreshard.whatif;
 
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.OfflineOptimum;
-import io.foreshard.core.placement.RegionPrices;
+import io.foreshard.core.placement.prices.OfflineOptimum;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.foreshard.whatif;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.RegionPrices;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

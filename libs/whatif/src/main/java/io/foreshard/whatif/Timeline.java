@@ -2,7 +2,7 @@ package io.foreshard.whatif;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.RegionPrices;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.RegionPrices;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.executor.customers.CustomerRequests;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.workflows.residency.MoveRequests;

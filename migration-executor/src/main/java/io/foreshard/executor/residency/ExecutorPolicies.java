@@ -1,7 +1,7 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PoliciesInForce;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.workflows.policies.PolicyFence;
 import io.foreshard.workflows.policies.PolicyFollower;
 import java.util.List;

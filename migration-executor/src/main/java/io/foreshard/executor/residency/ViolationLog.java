@@ -1,6 +1,6 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.workflows.residency.ViolationScan.Count;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.foreshard.executor.residency;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.workflows.residency.ViolationScan.Count;
 import io.foreshard.workflows.residency.ViolationScan.Findings;
 import java.util.List;

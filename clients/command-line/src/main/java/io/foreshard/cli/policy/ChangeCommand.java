@@ -3,7 +3,7 @@ package io.foreshard.cli.policy;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.PoliciesInForce;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.operations.KnownPolicies;
 import io.foreshard.operations.PolicyConfirmation;
 import io.foreshard.operations.Servers;

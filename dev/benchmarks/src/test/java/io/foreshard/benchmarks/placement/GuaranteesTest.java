@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.core.placement.OfflineOptimum;
+import io.foreshard.core.placement.prices.OfflineOptimum;
 import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.Comparison;

@@ -2,6 +2,15 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.mobility.RunChange;
+import io.foreshard.core.placement.observations.MigrationOutcome;
+import io.foreshard.core.placement.observations.RunObservation;
+import io.foreshard.core.placement.observations.ScoreObservation;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.prices.RegionPrices;
+import io.foreshard.core.placement.rules.Experience;
+import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.Track;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The learned placement. Every {@link Rule} runs virtually for the item ({@link VirtualPlacements}), and the item goes where the cheapest rule has it, as far
+ * The learned placement. Every {@link Rule} runs virtually for the item ({@code VirtualPlacements}), and the item goes where the cheapest rule has it, as far
  * as its figures and the operators' demands allow ({@link Proposals}). A region that is expected but not worth a move gets a prefetch hint.
  */
 final class AdaptiveDecider implements PlacementDecider {

@@ -2,6 +2,9 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.PredictiveDistribution;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.rules.Rule;
 
 /**
  * Estimates what a move saves over the stay that it is made for, less its price.

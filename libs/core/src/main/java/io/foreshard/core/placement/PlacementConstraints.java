@@ -5,6 +5,10 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.capacity.PartitionBoard;
+import io.foreshard.core.capacity.PartitionChooser;
+import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.PolicySet;
 import java.util.Optional;
 
 /**

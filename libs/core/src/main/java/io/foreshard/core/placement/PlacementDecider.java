@@ -1,6 +1,9 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.placement.observations.MigrationOutcome;
+import io.foreshard.core.placement.observations.RunObservation;
+import io.foreshard.core.placement.observations.ScoreObservation;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

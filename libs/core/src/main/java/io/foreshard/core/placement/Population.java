@@ -1,6 +1,16 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.Region;
+import io.foreshard.core.placement.habits.DwellTable;
+import io.foreshard.core.placement.habits.FirstVisits;
+import io.foreshard.core.placement.ledger.BenefitTrust;
+import io.foreshard.core.placement.ledger.Stay;
+import io.foreshard.core.placement.prices.ItemPrice;
+import io.foreshard.core.placement.prices.RegionPrices;
+import io.foreshard.core.placement.rules.Experience;
+import io.foreshard.core.placement.rules.FadingRidge;
+import io.foreshard.core.placement.rules.MoveFeatures;
+import io.foreshard.core.placement.rules.StoredRules;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

@@ -4,6 +4,12 @@ import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.MobilityScore;
 import io.foreshard.core.placement.BenefitEstimator.Estimate;
+import io.foreshard.core.placement.habits.FirstVisits;
+import io.foreshard.core.placement.habits.Timetable;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.placement.rules.Track;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,6 +1,14 @@
 package io.foreshard.core.placement;
 
-import io.foreshard.core.placement.RunObservation.PreviousRun;
+import io.foreshard.core.placement.habits.DwellTable;
+import io.foreshard.core.placement.habits.Timetable;
+import io.foreshard.core.placement.observations.RunObservation;
+import io.foreshard.core.placement.observations.RunObservation.PreviousRun;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.prices.RegionPrices;
+import io.foreshard.core.placement.rules.Experience;
+import io.foreshard.core.placement.rules.Growth;
 import java.time.Duration;
 
 /**

@@ -2,6 +2,7 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.ExpectedDemand;
+import io.foreshard.core.placement.prices.RegionTable;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@
  * what the migrations in flight cost. Pure: time is an argument, and the same input gives the same decisions.
  *
  * <p>{@link PlacementDecider} decides for one item at a time on an {@link ItemPlacement} (its bounded state) and a
- * {@link Population} (what all items have shown). {@link PartitionChooser} turns the region into a partition, and
+ * {@link Population} (what all items have shown). {@code PartitionChooser} turns the region into a partition, and
  * {@link GroupMoves} one item's move into its customer's.
  *
  * <p>This package is internal and may change in any release.
@@ -12,3 +12,4 @@
 package io.foreshard.core.placement;
 
 import org.jspecify.annotations.NullMarked;
+

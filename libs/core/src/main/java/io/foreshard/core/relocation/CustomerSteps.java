@@ -8,7 +8,7 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

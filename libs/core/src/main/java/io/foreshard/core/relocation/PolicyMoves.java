@@ -2,10 +2,10 @@ package io.foreshard.core.relocation;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.migration.Trigger;
-import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.OperatorPolicy;
-import io.foreshard.core.placement.PartitionChooser;
+import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.OperatorPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

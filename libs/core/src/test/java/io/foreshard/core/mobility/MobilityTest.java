@@ -7,7 +7,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.RegionForecast;
-import io.foreshard.core.placement.RegionPrices;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

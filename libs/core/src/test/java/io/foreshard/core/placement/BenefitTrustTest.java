@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.placement.ledger.Stay;
+import io.foreshard.core.placement.prices.RegionPrices;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -13,6 +13,12 @@ import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementDecision.Stay;
+import io.foreshard.core.placement.observations.MigrationOutcome;
+import io.foreshard.core.placement.observations.ScoreObservation;
+import io.foreshard.core.placement.prices.ItemPrice;
+import io.foreshard.core.placement.prices.RegionPrices;
+import io.foreshard.core.placement.rules.Rule;
+import io.foreshard.core.policy.OperatorPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -182,7 +188,7 @@ class BusyItemsTest {
         RegionPrices prices = new RegionPrices(fixture.topology, 3);
         for (int i = 0; i < 2_000; i++) {
             fixture.population.learn(
-                    new io.foreshard.core.placement.Stay(
+                    new io.foreshard.core.placement.ledger.Stay(
                             US, EU, START, START, 0, 0, null, true, 1_000, -400, 0, 0, false),
                     prices);
         }

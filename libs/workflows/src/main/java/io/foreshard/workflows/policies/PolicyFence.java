@@ -2,8 +2,8 @@ package io.foreshard.workflows.policies;
 
 import io.foreshard.core.Glob;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.PolicySet;
+import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.PolicySet;
 import io.foreshard.partitions.TableCustomers;
 
 /** The fence of one table group in one partition, which refuses the first row of a customer whom a policy forbids there. Immutable. */

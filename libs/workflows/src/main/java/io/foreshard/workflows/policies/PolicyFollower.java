@@ -10,7 +10,7 @@ import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
 import io.foreshard.controlplane.controls.PolicyReceipts.Signer;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.controls.PolicyRegister.Stored;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.runtime.LimitedLog;

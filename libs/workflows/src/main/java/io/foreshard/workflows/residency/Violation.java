@@ -2,7 +2,7 @@ package io.foreshard.workflows.residency;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Role;
 
 /**

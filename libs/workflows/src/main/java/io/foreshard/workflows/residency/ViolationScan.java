@@ -1,8 +1,8 @@
 package io.foreshard.workflows.residency;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.placement.AllowedHomes;
-import io.foreshard.core.placement.OperatorPolicy;
+import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;

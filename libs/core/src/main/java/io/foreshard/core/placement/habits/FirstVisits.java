@@ -1,0 +1,76 @@
+package io.foreshard.core.placement.habits;
+
+import io.foreshard.core.placement.StateBytes;
+import io.foreshard.core.placement.rules.Growth;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Learns whether new items are used again. Tokens, idempotency keys and the ids that a scanner invents have one short visit and no other, so they have no
+ * record of their own from which the rules could learn.
+ *
+ * <p>It counts how many of the latest first visits from afar have reached each length. A visit counts as over until its next access arrives, so a burst of such
+ * keys is recognized while it lasts. If that is wrong, an item waits for one or two more accesses. Not thread-safe.
+ */
+public final class FirstVisits {
+
+    /** From this length on, the rules alone decide about a visit. The analyzer publishes every length up to this one. */
+    private static final int MAX_LENGTH = 3;
+
+    /** A visit loses 63 % of its weight over this many later ones. The memory is short, because each mistake is a move. */
+    private static final double MEMORY_VISITS = 16;
+
+    /** So many visits are assumed to have continued at each length, so that a length which few visits reach is not judged by one of them. */
+    private static final double PRIOR_VISITS = 3;
+
+    /** The visits that have reached the length {@code index + 1}. */
+    private final double[] reached = new double[MAX_LENGTH];
+
+    /** Before anything is known, visits are expected to continue. */
+    public FirstVisits() {
+        Arrays.fill(reached, MEMORY_VISITS);
+    }
+
+    /** Books the accesses by which a first visit has grown. */
+    public void book(Growth growth) {
+        if (growth.before() == 0) {
+            Arrays.setAll(reached, index -> reached[index] * (1 - 1 / MEMORY_VISITS));
+        }
+        for (long length = growth.before() + 1; length <= Math.min(growth.after(), MAX_LENGTH); length++) {
+            int index = (int) length - 1;
+            // Many old visits may continue together, and no more can continue than are remembered.
+            reached[index] = index == 0 ? reached[0] + 1 : Math.min(reached[index] + 1, reached[index - 1]);
+        }
+    }
+
+    /**
+     * Returns whether it is cheaper to move at some later length than now. Waiting costs each further access with the probability that it comes, and the move
+     * only if the visit gets that far.
+     */
+    public boolean isTooShort(long length, double accessPrice, double movePrice) {
+        double waited = 0;
+        for (long later = length + 1; later <= MAX_LENGTH; later++) {
+            double probability = (reached[(int) later - 1] + PRIOR_VISITS) / (reached[(int) length - 1] + PRIOR_VISITS);
+            waited += probability * accessPrice;
+            if (waited + probability * movePrice < movePrice) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Takes the mean of both, since the memory has a fixed length. */
+    public void add(FirstVisits other) {
+        Arrays.setAll(reached, index -> (reached[index] + other.reached[index]) / 2);
+    }
+
+    public void writeTo(DataOutput out) throws IOException {
+        StateBytes.write(out, reached);
+    }
+
+    public void readFrom(DataInput in) throws IOException {
+        StateBytes.read(in, reached);
+    }
+}

@@ -1,0 +1,161 @@
+package io.foreshard.core.placement.rules;
+
+import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.prices.RegionTable;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * {@link Rule#LEARNED} for one item. It follows a run if that has been cheaper than staying in similar situations, for this and all other items.
+ *
+ * <p>Each move that is considered, whether it is made or not, is played on virtually beside its omission until both are in the same place again
+ * ({@link Comparison}). The difference of their costs teaches {@link Experience#movePrices}. This is policy iteration with rollouts (Bertsekas, Tsitsiklis and
+ * Wu 1997), done online and on the accesses that happened anyway. Not thread-safe.
+ */
+public final class LearnedRule {
+
+    private static final int MAX_COMPARISONS = 16;
+
+    /** Until the regression has this many examples, the rule does as the cheapest of {@link #TEACHERS}. */
+    private static final double MIN_EXAMPLES = 100;
+
+    private static final Rule[] TEACHERS = Arrays.stream(Rule.ALL)
+            .filter(rule -> rule != Rule.LEARNED && rule.foresight() == Rule.Foresight.NONE)
+            .toArray(Rule[]::new);
+
+    /** A move must be expected to save this share of its price. */
+    private static final double WORTHWHILE = 0.05;
+
+    public final MoveInputs moveInputs = new MoveInputs();
+
+    private final List<Comparison> comparisons = new ArrayList<>();
+
+    /** An index is given to another region. */
+    public void forget(int region, int replacement) {
+        moveInputs.forget(region);
+        comparisons.forEach(comparison -> comparison.forget(region, replacement));
+        comparisons.removeIf(Comparison::isOver);
+    }
+
+    /** Drops the comparisons that were begun under another price. */
+    public void restart() {
+        comparisons.clear();
+    }
+
+    /** Books the accesses by which a run has grown. */
+    public void book(Growth growth, AccessCosts prices, Experience shared) {
+        moveInputs.grow(growth);
+        comparisons.forEach(comparison -> comparison.serve(growth, prices));
+        learn(shared);
+    }
+
+    private void learn(Experience shared) {
+        for (Iterator<Comparison> each = comparisons.iterator(); each.hasNext(); ) {
+            Comparison comparison = each.next();
+            if (comparison.isOver()) {
+                shared.movePrices.add(MoveFeatures.of(comparison.inputs), comparison.difference());
+                moveInputs.bookOutcome(comparison.difference());
+                each.remove();
+            }
+        }
+    }
+
+    /** Returns where the rule has the item after the latest record of its run, and opens the comparisons that this situation allows. */
+    public int decide(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
+        int place = item.virtual.track(Rule.LEARNED).place();
+        Choice choice = new Choice(item, plan, prices, shared);
+        comparisons.forEach(comparison -> comparison.follow(choice::next, prices.move()));
+        learn(shared);
+        if (item.virtual.teaches()) {
+            open(choice, place);
+            open(choice, moveInputs.lastOr(place));
+            open(choice, item.virtual.mainRegion());
+        }
+        return choice.next(place);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a choice has one array for each place
+    private void open(Choice choice, int place) {
+        if (place == choice.target || comparisons.size() >= MAX_COMPARISONS) {
+            return;
+        }
+        float[] inputs = choice.inputs(place);
+        if (comparisons.stream().noneMatch(comparison -> comparison.inputs == inputs)) {
+            comparisons.add(new Comparison(inputs, choice.target, place, choice.prices.move()));
+        }
+    }
+
+    /** Decides, for every place in which the item may virtually be, whether to follow the present run from there. */
+    private final class Choice {
+        private static final int UNDECIDED = -1;
+
+        private final ItemPlacement item;
+        private final HorizonPlan plan;
+        private final AccessCosts prices;
+        private final Experience shared;
+        private final int target;
+        private final float[][] inputs = new float[RegionTable.CAPACITY][];
+        private final int[] next = new int[RegionTable.CAPACITY];
+
+        Choice(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
+            this.item = item;
+            this.plan = plan;
+            this.prices = prices;
+            this.shared = shared;
+            this.target = item.run.region();
+            Arrays.fill(next, UNDECIDED);
+        }
+
+        int next(int place) {
+            if (next[place] == UNDECIDED) {
+                next[place] = place != target && follows(place) ? target : place;
+            }
+            return next[place];
+        }
+
+        private boolean follows(int place) {
+            if (shared.movePrices.examples() < MIN_EXAMPLES) {
+                Rule teacher = item.virtual.cheapest(TEACHERS, prices, shared);
+                return item.virtual.track(teacher).place() == target;
+            }
+            return shared.movePrices.predict(MoveFeatures.of(inputs(place))) < -WORTHWHILE * prices.move();
+        }
+
+        float[] inputs(int place) {
+            if (inputs[place] == null) {
+                inputs[place] = moveInputs.of(item, plan, prices, place);
+            }
+            return inputs[place];
+        }
+    }
+
+    public void writeTo(DataOutput out) throws IOException {
+        moveInputs.writeTo(out);
+        out.writeByte(comparisons.size());
+        for (Comparison comparison : comparisons) {
+            comparison.writeTo(out);
+        }
+    }
+
+    /** @param released whether it is in the format of the releases 0.1 and 0.2, whose comparisons of moves between accesses are dropped */
+    public void readFrom(DataInput in, boolean released) throws IOException {
+        moveInputs.readFrom(in, released);
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            boolean betweenAccesses = released && in.readBoolean();
+            if (released) {
+                in.readLong(); // when the move was considered
+            }
+            Comparison comparison = Comparison.readFrom(in);
+            if (!betweenAccesses) {
+                comparisons.add(comparison);
+            }
+        }
+    }
+}

@@ -1,0 +1,413 @@
+package io.foreshard.core.placement.rules;
+
+import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.StateBytes;
+import io.foreshard.core.placement.prices.AccessCosts;
+import io.foreshard.core.placement.prices.HorizonPlan;
+import io.foreshard.core.placement.prices.RegionTable;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * Runs every {@link Rule} virtually for one item, and elects the one that the item follows (follow the leader; Blum and Burch 2000 discuss how online
+ * algorithms for such problems are combined).
+ *
+ * <p>A rule can only gain or lose when accesses change their region. Experience is therefore counted in such changes, and neither in accesses nor in time, so
+ * the election works alike for one access per week and for a hundred per second. Costs are in remote accesses. Not thread-safe.
+ */
+public final class VirtualPlacements {
+
+    /** The experience of all items counts as much as this many changes of the item itself. */
+    private static final double SHARED_WEIGHT_CHANGES = 30;
+
+    /** What a cost keeps of its weight with each change of region. */
+    private static final double FADE = 1 - 1 / 200.0;
+
+    /** An item teaches the others with at most this many changes per hour, so that a few hot items do not set the rules for all. */
+    private static final int MAX_SHARED_CHANGES_PER_HOUR = 20;
+
+    private static final double VISITS_HALF_LIFE_MILLIS = 365 * 86_400_000.0;
+    private static final double TIE = 1e-6;
+
+    /** A move ahead gains one access. One such success may be chance, so it takes two. */
+    private static final double MIN_GAIN = 1.5;
+
+    private static final Rule[] TIMED = {Rule.AHEAD_BY_HABIT, Rule.AHEAD_WHEN_SURE};
+    private static final int RULES = Rule.ALL.length;
+
+    private final Track[] tracks = new Track[RULES];
+    private final float[] costs = new float[RULES];
+    private final float[] reserves = new float[RULES];
+
+    /** Where the item really is. */
+    private final Track actual = new Track();
+
+    /** Accesses by region, faded by age. */
+    private final float[] visits = new float[RegionTable.CAPACITY];
+
+    /** By region: the most that being there would have saved over any period that began after the item's last move and ends now. */
+    private final float[] missed = new float[RegionTable.CAPACITY];
+
+    private final WorkFunction work = new WorkFunction();
+    private final Guard guard = new Guard();
+    private Rule elected = Rule.AHEAD_BY_HABIT;
+
+    /** The event time of the latest access that is booked. */
+    private long bookedMillis = ItemPlacement.NEVER;
+
+    private long changes;
+    private int changesInHour;
+
+    /** Whether the item cannot follow its leader at present. What that costs is no fault of the leader. */
+    private boolean heldBack;
+
+    /** Whether the item has a forecast. It has none while old logs are read. */
+    private boolean foreseen;
+
+    public VirtualPlacements() {
+        Arrays.setAll(tracks, rule -> new Track());
+    }
+
+    public Track track(Rule rule) {
+        return tracks[rule.index()];
+    }
+
+    public void foresee(boolean hasForecast) {
+        foreseen = hasForecast;
+    }
+
+    public void holdBack(boolean held) {
+        heldBack = held;
+    }
+
+    /**
+     * Returns the rule that the item follows now.
+     *
+     * <p>An election needs much evidence, because most rules win or lose by chance. A move by habit or by a sure forecast differs from following the first access
+     * in nothing but its timing, so the item's own record is enough to judge it. While such a rule is ahead of accesses, it leads if it has been cheaper for this
+     * item than both that and the elected rule.
+     */
+    public Rule leader() {
+        if (guard.isUp()) {
+            return Rule.WORK_FUNCTION;
+        }
+        Rule leader = elected;
+        for (Rule rule : TIMED) {
+            double bar = Math.min(costs[leader.index()], costs[Rule.FOLLOW_LAST.index()]);
+            if (track(rule).isAhead() && costs[rule.index()] < bar - MIN_GAIN) {
+                leader = rule;
+            }
+        }
+        return leader;
+    }
+
+    /** Returns what being in one place instead of another has already lost under optimal moves. */
+    double regret(int from, int to) {
+        return work.value(from) - work.value(to);
+    }
+
+    /** Returns what the item would recently have saved if it had been in a region instead of its home. */
+    public double missedAt(int region) {
+        return missed[region];
+    }
+
+    /** Returns the region that uses the item most. */
+    public int mainRegion() {
+        int best = 0;
+        for (int region = 1; region < visits.length; region++) {
+            best = visits[region] > visits[best] ? region : best;
+        }
+        return best;
+    }
+
+    double visits(int region) {
+        return visits[region];
+    }
+
+    public double visits() {
+        double sum = 0;
+        for (float count : visits) {
+            sum += count;
+        }
+        return sum;
+    }
+
+    /** Returns whether what happens to the item now may teach the other items. */
+    public boolean teaches() {
+        return changesInHour <= MAX_SHARED_CHANGES_PER_HOUR;
+    }
+
+    /** Marks the regions in which a rule that goes by the forecast has the item. */
+    public boolean[] placesByForecast() {
+        boolean[] occupied = new boolean[RegionTable.CAPACITY];
+        for (Rule rule : Rule.ALL) {
+            occupied[track(rule).place()] |=
+                    rule.foresight() == Rule.Foresight.WHEN_SURE || rule.foresight() == Rule.Foresight.BY_PLAN;
+        }
+        return occupied;
+    }
+
+    /** Books the accesses by which a run has grown. They lie within one hour. */
+    public void book(Growth growth, AccessCosts prices, Experience shared) {
+        int region = growth.region();
+        boolean first = bookedMillis == ItemPlacement.NEVER;
+        boolean change = growth.before() == 0 && (!first || region != actual.place());
+        advance(growth.untilMillis());
+        if (change) {
+            changes++;
+            changesInHour++;
+            teach(false, remember(false, reserve(-1, prices, new double[RULES])), shared);
+            elect(prices, shared);
+        }
+        boolean misled = track(elected).isAhead() && track(elected).place() != region;
+        boolean toMain = region == mainRegion();
+        double[] paid = new double[RULES];
+        for (Rule rule : Rule.ALL) {
+            paid[rule.index()] = rule == Rule.WORK_FUNCTION
+                    ? serveByWorkFunction(growth, prices)
+                    : track(rule).serve(growth, rule.patience(toMain, prices.move()), prices);
+        }
+        bookMissed(growth, prices);
+        double own = actual.serve(growth, Rule.ENDLESS, prices);
+        guard.book(heldBack ? 0 : own, heldBack ? 0 : paid[Rule.WORK_FUNCTION.index()], prices);
+        visits[region] += (float) growth.count();
+        remember(change, reserve(region, prices, paid));
+        if (!first) {
+            // An item's first access costs all rules the same. A stream of keys that have no second one would only wash
+            // out what other items have shown.
+            teach(change, paid, shared);
+        }
+        if (misled && !change) {
+            // An expected change has failed to come, and the next real one may be months away.
+            elect(prices, shared);
+        }
+    }
+
+    /**
+     * While a run lasts, quick rules have paid for their move and patient ones have it before them. Over many runs that evens out. But where most items have
+     * changed their region only once, as after an import, waiting would look cheaper for good. So if an item's first change leads to the region that uses it
+     * most, each rule reserves the price of that move, and gets it back when it follows or the run ends.
+     *
+     * @param region of the present run, or -1 if it has just ended
+     * @return the costs, with the changes of the reserves added
+     */
+    private double[] reserve(int region, AccessCosts prices, double[] paid) {
+        for (int rule = 0; rule < RULES; rule++) {
+            float needed = changes == 1 && region == mainRegion() && tracks[rule].place() != region
+                    ? (float) prices.move()
+                    : 0;
+            paid[rule] += needed - reserves[rule];
+            reserves[rule] = needed;
+        }
+        return paid;
+    }
+
+    private void advance(long nowMillis) {
+        if (nowMillis <= bookedMillis) {
+            return;
+        }
+        if (HorizonPlan.hourOf(nowMillis) != HorizonPlan.hourOf(bookedMillis)) {
+            changesInHour = 0;
+        }
+        float kept = (float) Math.pow(0.5, (nowMillis - bookedMillis) / VISITS_HALF_LIFE_MILLIS);
+        for (int region = 0; region < visits.length; region++) {
+            visits[region] *= kept;
+        }
+        bookedMillis = nowMillis;
+    }
+
+    private void bookMissed(Growth growth, AccessCosts prices) {
+        long count = actual.servedAtPlace(growth);
+        double paid = prices.access(actual.place(), growth.region());
+        for (int region = 0; region < prices.regions(); region++) {
+            double saved = count * (paid - prices.access(region, growth.region()));
+            missed[region] = (float) Math.max(0, missed[region] + saved);
+        }
+    }
+
+    private double serveByWorkFunction(Growth growth, AccessCosts prices) {
+        Track track = track(Rule.WORK_FUNCTION);
+        double cost = 0;
+        Growth rest = growth;
+        for (long access = growth.before() + 1; access <= growth.after(); access++) {
+            int next = work.serve(growth.region(), track.place(), prices);
+            if (next != track.place()) {
+                Growth until = rest.upTo(access);
+                cost += track.serve(until, Rule.ENDLESS, prices) + prices.move();
+                track.move(next, until.untilMillis() + prices.moveMillis(), Long.MAX_VALUE);
+                rest = rest.from(access);
+            } else if (work.settled(growth.region(), prices)) {
+                break;
+            }
+        }
+        return cost + track.serve(rest, Rule.ENDLESS, prices);
+    }
+
+    /**
+     * Lets the rules that go by the forecast move to where the plan wants the item.
+     *
+     * @param inUse the region that has used the item within the plan's first hour, or -1. No rule leaves it, because the forecast may not know that visit yet.
+     * @param confidence the least share of the coming hour's accesses that counts as sure
+     */
+    public void anticipate(HorizonPlan plan, int inUse, double confidence, long nowMillis, AccessCosts prices) {
+        int target = plan.cheapest();
+        // Against following the first access, moving ahead gains that access if it is right, and loses two moves and
+        // one access if it is wrong.
+        double breakEven = (2 * prices.move() + 1) / (2 * prices.move() + 2);
+        boolean sure = plan.shareOfFirstHour(target) >= Math.max(confidence, breakEven);
+        for (Rule rule : Rule.ALL) {
+            int place = track(rule).place();
+            boolean dares = rule.foresight() == Rule.Foresight.BY_PLAN
+                    || (rule.foresight() == Rule.Foresight.WHEN_SURE && sure);
+            if (dares && place != inUse && plan.advantage(place, target) > TIE) {
+                moveAhead(rule, target, nowMillis, prices);
+            }
+        }
+    }
+
+    public void moveAhead(Rule rule, int target, long nowMillis, AccessCosts prices) {
+        track(rule).moveAhead(target, nowMillis, bookedMillis, prices);
+    }
+
+    /** Moves a rule's track, unless it is there already. */
+    public void move(Rule rule, int target, long nowMillis, AccessCosts prices, Experience shared) {
+        if (track(rule).place() != target) {
+            track(rule).move(target, nowMillis + prices.moveMillis(), bookedMillis);
+            double[] paid = new double[RULES];
+            paid[rule.index()] = prices.move() - reserves[rule.index()];
+            reserves[rule.index()] = 0;
+            teach(false, remember(false, paid), shared);
+        }
+    }
+
+    /** The item has really moved, for whatever reason. Only new accesses or a new decision of the plan can move it again. */
+    public void moved(int home, long nowMillis, AccessCosts prices) {
+        if (home != actual.place()) {
+            actual.move(home, nowMillis, bookedMillis);
+            guard.book(prices.move(), 0, prices);
+            heldBack = false;
+            Arrays.fill(missed, 0);
+            Arrays.stream(tracks).forEach(Track::dropAhead);
+        }
+    }
+
+    /** Adds to the item's own costs, and returns what was added. */
+    private double[] remember(boolean change, double[] paid) {
+        for (Rule rule : Rule.ALL) {
+            int index = rule.index();
+            if (!foreseen && rule.foresight() == Rule.Foresight.BY_PLAN) {
+                // Without a forecast there is no plan to judge, and old logs must not ruin its reputation.
+                paid[index] = paid[Rule.LEARNED.index()];
+            }
+            costs[index] = (float) (costs[index] * (change ? FADE : 1) + paid[index]);
+        }
+        return paid;
+    }
+
+    private void teach(boolean change, double[] paid, Experience shared) {
+        if (teaches()) {
+            shared.book(change, paid);
+        }
+    }
+
+    private void elect(AccessCosts prices, Experience shared) {
+        elected = cheapest(Rule.ALL, prices, shared);
+    }
+
+    /** Returns the rule that has been cheapest for this item and for others like it; of equal ones, the first. */
+    Rule cheapest(Rule[] candidates, AccessCosts prices, Experience shared) {
+        Rule best = candidates[0];
+        double least = Double.POSITIVE_INFINITY;
+        for (Rule rule : candidates) {
+            double cost = costs[rule.index()] + SHARED_WEIGHT_CHANGES * shared.costPerChange(rule, prices.move());
+            if (cost < least - TIE) {
+                least = cost;
+                best = rule;
+            }
+        }
+        return best;
+    }
+
+    /** The item's price has changed so much that its past costs say nothing about the rules any more. */
+    public void restart(AccessCosts prices, Experience shared) {
+        Arrays.fill(costs, 0);
+        Arrays.fill(reserves, 0);
+        elect(prices, shared);
+    }
+
+    /** An index is given to another region, so whatever was there is taken to be at the replacement. */
+    public void forget(int region, int replacement) {
+        Arrays.stream(tracks).forEach(track -> track.forget(region, replacement));
+        actual.forget(region, replacement);
+        visits[region] = 0;
+        missed[region] = 0;
+        work.forget(region);
+    }
+
+    public void writeTo(DataOutput out) throws IOException {
+        for (Track track : tracks) {
+            track.writeTo(out);
+        }
+        actual.writeTo(out);
+        StateBytes.write(out, costs);
+        StateBytes.write(out, reserves);
+        StateBytes.write(out, visits);
+        StateBytes.write(out, missed);
+        work.writeTo(out);
+        guard.writeTo(out);
+        out.writeByte(elected.index());
+        out.writeLong(bookedMillis);
+        out.writeLong(changes);
+        out.writeInt(changesInHour);
+        out.writeBoolean(heldBack);
+    }
+
+    public void readFrom(DataInput in, StoredRules stored) throws IOException {
+        for (StoredRules.Slot slot : stored.slots()) {
+            (slot.retired() ? new Track() : track(slot.rule())).readFrom(in);
+        }
+        actual.readFrom(in);
+        readByRule(in, stored, costs);
+        readByRule(in, stored, reserves);
+        StateBytes.read(in, visits);
+        StateBytes.read(in, missed);
+        work.readFrom(in);
+        guard.readFrom(in);
+        elected = stored.slots().get(in.readUnsignedByte()).rule();
+        bookedMillis = in.readLong();
+        changes = in.readLong();
+        changesInHour = in.readInt();
+        heldBack = in.readBoolean();
+    }
+
+    private static void readByRule(DataInput in, StoredRules stored, float[] values) throws IOException {
+        for (StoredRules.Slot slot : stored.slots()) {
+            float value = in.readFloat();
+            if (!slot.retired()) {
+                values[slot.rule().index()] = value;
+            }
+        }
+    }
+
+    /** Reads the format of the releases 0.1 and 0.2. */
+    public void readReleased(DataInput in, int home) throws IOException {
+        int[] places = ReleasedRules.readPlaces(in);
+        float[] releasedCosts = StateBytes.read(in, new float[ReleasedRules.COUNT]);
+        for (Rule rule : Rule.ALL) {
+            track(rule).move(places[ReleasedRules.indexOf(rule)], ItemPlacement.NEVER, Long.MAX_VALUE);
+            costs[rule.index()] = releasedCosts[ReleasedRules.indexOf(rule)];
+        }
+        actual.move(home, ItemPlacement.NEVER, Long.MAX_VALUE);
+        ReleasedRules.skipOccupancy(in);
+        StateBytes.read(in, visits);
+        StateBytes.read(
+                in, new float[RegionTable.CAPACITY]); // the accesses of the last days, for the retired majority rule
+        work.readFrom(in);
+        guard.readFrom(in);
+        in.readFloat(); // the accesses behind the costs
+        long observedUntil = in.readLong();
+        bookedMillis = observedUntil == 0 ? ItemPlacement.NEVER : observedUntil;
+    }
+}
