@@ -1,6 +1,6 @@
 package io.foreshard.cli;
 
-import io.foreshard.operations.Author;
+import io.foreshard.operations.actions.Author;
 import picocli.CommandLine.Option;
 
 /** The options that show other operators who has done something, and why. */

@@ -9,7 +9,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.Servers;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.CustomerSpellings;

@@ -1,9 +1,9 @@
 package io.foreshard.cli;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.operations.Explanation;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
+import io.foreshard.operations.explain.Explanation;
 import io.foreshard.runtime.VisibleText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

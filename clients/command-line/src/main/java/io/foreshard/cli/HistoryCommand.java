@@ -1,10 +1,10 @@
 package io.foreshard.cli;
 
-import io.foreshard.operations.History;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
-import io.foreshard.operations.PastMove;
 import io.foreshard.operations.TimeText;
+import io.foreshard.operations.moves.History;
+import io.foreshard.operations.moves.PastMove;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.foreshard.cli;
 
-import io.foreshard.operations.LedgerTotals;
 import io.foreshard.operations.TimeText;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.operations.ledger.LedgerTotals;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;

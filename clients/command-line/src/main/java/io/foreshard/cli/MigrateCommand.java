@@ -13,7 +13,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.operations.OperatorRequests;
+import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationRequest;
 import java.util.List;

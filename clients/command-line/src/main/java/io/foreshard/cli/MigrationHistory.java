@@ -1,7 +1,7 @@
 package io.foreshard.cli;
 
 import io.foreshard.core.migration.Cause;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.RecordKeys;

@@ -2,7 +2,7 @@ package io.foreshard.cli;
 
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.ShardMap;
-import io.foreshard.operations.OperatorRequests;
+import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.schemas.MigrationRequest;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -8,7 +8,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.OperatorPolicy;
-import io.foreshard.operations.OperatorRequests;
+import io.foreshard.operations.actions.OperatorRequests;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.VisibleText;

@@ -1,11 +1,11 @@
 package io.foreshard.cli;
 
-import io.foreshard.operations.Benefit;
-import io.foreshard.operations.Control;
-import io.foreshard.operations.Health;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
-import io.foreshard.operations.Status;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.ledger.Benefit;
+import io.foreshard.operations.status.Health;
+import io.foreshard.operations.status.Status;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -2,7 +2,7 @@ package io.foreshard.cli;
 
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.operations.TimeText;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.codec.Topic;
 import java.io.PrintWriter;
 import java.time.Instant;

@@ -8,6 +8,8 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.Origin;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.actions.Controls;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import java.nio.file.Path;

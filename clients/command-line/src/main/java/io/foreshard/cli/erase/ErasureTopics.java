@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.core.PartitionId;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.MapScope;

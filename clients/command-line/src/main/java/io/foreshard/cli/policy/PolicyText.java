@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
-import io.foreshard.operations.KnownPolicies;
+import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.PlacementPolicy;
 import java.io.UncheckedIOException;

@@ -11,7 +11,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.PartitionStore;
-import io.foreshard.operations.TopicReading;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;

@@ -1,8 +1,0 @@
-package io.foreshard.operations;
-
-/**
- * What an operator's action has done. Immutable.
- *
- * @param text in words
- */
-public record ActionResult(String text) {}

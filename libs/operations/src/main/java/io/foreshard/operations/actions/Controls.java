@@ -1,0 +1,79 @@
+package io.foreshard.operations.actions;
+
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.core.ItemId;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** The pauses, holds, drains and limits that are in force, in words. Immutable. */
+public record Controls(List<Control> all) {
+
+    public static Controls read(Servers servers, Instant now) {
+        return new Controls(new ControlKeys(servers.etcd())
+                .entries().stream().map(entry -> describe(entry, now)).toList());
+    }
+
+    public static Control describe(ControlEntry entry, Instant now) {
+        String what = switch (entry.kind()) {
+            case PAUSE_ALL -> "All moves are paused";
+            case PAUSE_REGION -> "Moves from and to " + entry.subject() + " are paused";
+            case PAUSE_ITEM -> "Moves of " + entry.subject() + " are paused";
+            case HOLD -> entry.subject() + " is held";
+            case DRAIN -> "Partition " + entry.subject() + " is drained";
+            case EVACUATION -> "Partition " + entry.subject() + " is being evacuated";
+            case LIMIT ->
+                "The limit " + entry.subject() + " is set to " + entry.value().orElse(0);
+        };
+        String text = what
+                + entry.by().map(name -> " by " + name).orElse("")
+                + entry.since().map(time -> " since " + Words.time(time, now)).orElse("")
+                + (entry.reason().isEmpty() ? "" : ": " + entry.reason());
+        return new Control(
+                entry.kind(),
+                entry.subject(),
+                entry.by().orElse(null),
+                entry.since().orElse(null),
+                entry.reason(),
+                Words.sentence(text));
+    }
+
+    public boolean has(ControlEntry.Kind kind, String subject) {
+        return find(kind, subject).isPresent();
+    }
+
+    public Optional<Control> find(ControlEntry.Kind kind, String subject) {
+        return all.stream()
+                .filter(control -> control.kind() == kind && control.subject().equals(subject))
+                .findFirst();
+    }
+
+    /** Returns those that concern an item which is in, or goes to, one of these partitions and regions. */
+    public List<Control> concerning(ItemId item, Collection<String> partitions, Collection<String> regions) {
+        return all.stream()
+                .filter(control -> switch (control.kind()) {
+                    case PAUSE_ALL -> true;
+                    case PAUSE_REGION -> regions.contains(control.subject());
+                    case PAUSE_ITEM, HOLD -> control.subject().equals(item.key());
+                    case DRAIN, EVACUATION -> partitions.contains(control.subject());
+                    case LIMIT -> false;
+                })
+                .toList();
+    }
+
+    /** Returns the first pause that keeps the old copy of an item which has moved between these regions. */
+    public Optional<Control> pausing(ItemId item, Collection<String> regions) {
+        return concerning(item, List.of(), regions).stream()
+                .filter(control -> control.kind() != ControlEntry.Kind.HOLD)
+                .findFirst();
+    }
+
+    /** Returns the first hold or pause that keeps the item from moving between these regions. */
+    public Optional<Control> stopping(ItemId item, Collection<String> regions) {
+        return concerning(item, List.of(), regions).stream().findFirst();
+    }
+}

@@ -1,0 +1,115 @@
+package io.foreshard.operations.actions;
+
+import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Cancels and reverses moves, and waits for the executors' answer. Thread-safe. */
+public record MoveActions(Servers servers) {
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** An executor that is not at its limits accepts or refuses a request well within this time. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+
+    public String cancel(ItemId item, Author author, Duration timeout) {
+        MigrationRecords records = new MigrationRecords(servers.etcd());
+        MigrationRecord found = records.get(item)
+                .map(StoredRecord::record)
+                .orElseThrow(() -> OperationException.refused("no migration of " + item + " is under way"));
+        requireUndecided(found);
+        ControlKeys keys = new ControlKeys(servers.etcd(), author.name());
+        keys.cancel(item, found.migrationId(), author.reason());
+        try {
+            awaitEnd(records, found, timeout);
+        } catch (InterruptedException e) {
+            keys.endCancel(item);
+            Thread.currentThread().interrupt();
+            throw OperationException.unavailable("interrupted; the cancellation was withdrawn", e);
+        } finally {
+            if (!Thread.currentThread().isInterrupted()) {
+                keys.endCancel(item);
+            }
+        }
+        return "migration " + found.migrationId() + " of " + item + " is aborted";
+    }
+
+    private static void awaitEnd(MigrationRecords records, MigrationRecord cancelled, Duration timeout)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            Optional<MigrationRecord> now = records.get(cancelled.item())
+                    .map(StoredRecord::record)
+                    .filter(record -> record.migrationId().equals(cancelled.migrationId()));
+            if (now.isEmpty()) {
+                return;
+            }
+            requireUndecided(now.get());
+            if (System.nanoTime() - deadline > 0) {
+                throw OperationException.unavailable(
+                        "migration " + cancelled.migrationId() + " of " + cancelled.item() + " is still in state "
+                                + now.get().state() + " after " + timeout.toSeconds()
+                                + " s: is an executor running? The cancellation was withdrawn",
+                        null);
+            }
+            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+        }
+    }
+
+    private static void requireUndecided(MigrationRecord record) {
+        MigrationState state = record.state();
+        if (state.compareTo(MigrationState.COMMITTED) >= 0 && state != MigrationState.ABORTING) {
+            throw OperationException.refused("migration " + record.migrationId() + " of " + record.item()
+                    + " is committed (state " + state + "): reverse it with: foreshard reverse " + record.item());
+        }
+    }
+
+    public String reverse(ItemId item, Author author) {
+        MigrationRequest request =
+                OperatorRequests.by(servers.configuration(), author).reversal(new ShardMap(servers.etcd()), item);
+        String move = "the move of " + item + " back to " + request.getTargetPartition();
+        Optional<MigrationEvent> answer = servers.read(Topic.MIGRATION_EVENTS, events -> send(request, events));
+        if (answer.isEmpty()) {
+            return move + " is requested; it waits for a limit, a pause or an executor, and expires after "
+                    + OperatorRequests.DEADLINE.toMinutes() + " minutes";
+        }
+        if (answer.get().getState() == io.foreshard.schemas.MigrationState.REFUSED) {
+            throw OperationException.refused(
+                    move + " was refused: " + answer.get().getDetail());
+        }
+        return move + " has begun";
+    }
+
+    private Optional<MigrationEvent> send(MigrationRequest request, TopicReading events) {
+        byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
+        events.seekToEndOf(key);
+        servers.publish(Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, List.of(request));
+        List<MigrationEvent> answers = new ArrayList<>();
+        var reader = events.decoding(
+                MigrationEvent.class,
+                event -> {
+                    if (event.getMigrationId().equals(request.getId())) {
+                        answers.add(event);
+                    }
+                },
+                unreadable -> {});
+        boolean answered = events.pollUntil(() -> !answers.isEmpty(), ANSWER_TIMEOUT, reader);
+        return answered ? Optional.of(answers.get(0)) : Optional.empty();
+    }
+}

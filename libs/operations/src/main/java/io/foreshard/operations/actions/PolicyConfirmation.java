@@ -1,0 +1,159 @@
+package io.foreshard.operations.actions;
+
+import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.PolicyJson;
+import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
+import io.foreshard.controlplane.controls.PolicyReceipts.Roll;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.PolicySet;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.NoAnswer;
+import io.foreshard.operations.Servers;
+import io.foreshard.workflows.policies.PolicyFence;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Finds out whether every executor, every sidecar and every fence of a table group obeys a revision of the policies. Thread-safe; calls block. */
+public final class PolicyConfirmation {
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final Servers servers;
+    private final PolicyReceipts receipts;
+
+    public PolicyConfirmation(Servers servers) {
+        this.servers = servers;
+        this.receipts = new PolicyReceipts(servers.etcd());
+    }
+
+    /** Waits until all obey the revision, and returns a line for each that does not in time. While no executor runs, it writes the fences itself. */
+    public List<String> await(long revision, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            List<String> missing = attempt(revision);
+            if (missing.isEmpty() || System.nanoTime() - deadline >= 0) {
+                return missing;
+            }
+            TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+        }
+    }
+
+    private List<String> attempt(long revision) {
+        try {
+            Roll roll = receipts.roll();
+            roll.lapsed().stream().filter(PolicyConfirmation::hasEnded).forEach(receipts::forget);
+            List<String> missing = new ArrayList<>(missingProcesses(roll, revision));
+            List<Receipt> executors = roll.leased().stream()
+                    .filter(receipt -> receipt.signer().isExecutor())
+                    .toList();
+            List<PolicyFence> fences = fences();
+            executors.forEach(executor -> missing.addAll(missingFences(executor, fences)));
+            if (executors.isEmpty() && !fences.isEmpty()) {
+                missing.addAll(write(fences));
+            }
+            return missing;
+        } catch (ControlPlaneException e) {
+            return List.of("what the processes obey is not known: " + e.getMessage());
+        }
+    }
+
+    /** Returns a line for each process that has not confirmed the revision, and changes nothing. */
+    public List<String> missingProcesses(long revision) {
+        return missingProcesses(receipts.roll(), revision);
+    }
+
+    private static List<String> missingProcesses(Roll roll, long revision) {
+        List<String> missing = new ArrayList<>();
+        roll.unsigned()
+                .forEach(process -> missing.add(process
+                        + " has confirmed no policies: it is starting, cannot read them, or is of an earlier release"));
+        roll.leased().stream()
+                .filter(receipt -> receipt.revision() < revision)
+                .forEach(receipt -> missing.add(behind(receipt, revision)));
+        roll.lapsed().stream()
+                .filter(receipt -> receipt.revision() < revision && !hasEnded(receipt))
+                .forEach(receipt -> missing.add(behind(receipt, revision)
+                        + ", and has lost contact with etcd; if it has ended, run: foreshard policy forget "
+                        + receipt.signer().address().orElseThrow().host()));
+        return missing;
+    }
+
+    private static String behind(Receipt receipt, long revision) {
+        return receipt.signer().describe() + " has confirmed revision " + receipt.revision() + ", not " + revision;
+    }
+
+    /** Only on its own host can a sidecar that was killed be distinguished from one that is cut off. */
+    private static boolean hasEnded(Receipt receipt) {
+        return receipt.signer()
+                .address()
+                .filter(at -> at.isOnThisHost() && NoAnswer.refusesConnections(at.bindAddress(), at.port()))
+                .isPresent();
+    }
+
+    /** Takes the operator's word that those sidecars of a host have ended that hold no lease, and returns them. */
+    public List<String> forget(String host) {
+        List<Receipt> ended = receipts.roll().lapsed().stream()
+                .filter(receipt -> receipt.signer()
+                        .address()
+                        .filter(at -> at.host().equals(host))
+                        .isPresent())
+                .toList();
+        ended.forEach(receipts::forget);
+        return ended.stream().map(receipt -> receipt.signer().describe()).toList();
+    }
+
+    private List<PolicyFence> fences() {
+        Set<String> groups = new ShardMap(servers.etcd())
+                .rule()
+                .map(rule -> rule.tableGroups().keySet())
+                .orElse(Set.of());
+        return groups.stream()
+                .flatMap(group -> servers.configuration().partitions().keySet().stream()
+                        .filter(partition -> servers.store(partition).tables().isPresent())
+                        .map(partition -> new PolicyFence(partition, group)))
+                .toList();
+    }
+
+    /** Every executor has to confirm a fence, because a late write of any of them would put older policies back. */
+    private static List<String> missingFences(Receipt executor, List<PolicyFence> fences) {
+        return fences.stream()
+                .filter(fence -> !executor.fences().contains(fence.name()))
+                .map(fence -> executor.signer().describe() + " has not written the fence of " + fence.name())
+                .toList();
+    }
+
+    private List<String> write(List<PolicyFence> fences) {
+        PolicyRegister register = new PolicyRegister(servers.etcd());
+        PolicyRegister.Stored stored = register.read();
+        List<String> lost = stored.versions().unknownOf(stored.names());
+        if (!lost.isEmpty()) {
+            return List.of("the fences of table groups are not written while the policies " + lost + " are lost");
+        }
+        PolicySet policies = new PolicySet();
+        policies.replaceAll(PolicyJson.parseAll(stored.versions()).values().stream()
+                .map(PoliciesInForce::toPolicy)
+                .toList());
+        List<String> missing = new ArrayList<>();
+        for (PolicyFence fence : fences) {
+            try {
+                fence.write(
+                        servers.store(fence.partition()).tables().orElseThrow(),
+                        policies,
+                        new AllowedHomes(servers.topology()));
+            } catch (StoreException e) {
+                missing.add("the fence of " + fence.name() + " was not written: " + e.getMessage());
+            }
+        }
+        if (register.revision() != stored.revision()) {
+            missing.add("the policies changed again while the fences of table groups were written");
+        }
+        return missing;
+    }
+}

@@ -1,0 +1,237 @@
+package io.foreshard.operations.explain;
+
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.shardmap.Located;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.ItemValue.RowsValue;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.operations.Answer;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.actions.Controls;
+import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.moves.History;
+import io.foreshard.operations.moves.HistorySearch;
+import io.foreshard.operations.moves.MovesUnderWay;
+import io.foreshard.operations.moves.PastMove;
+import io.foreshard.operations.moves.PastMoves;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.ReportingJob;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers what the jobs, etcd and the stores know about one customer. Only etcd has to answer: for every other source that does not, the explanation has a
+ * warning. For one question, on one thread.
+ */
+public final class CustomerSurvey {
+
+    private static final int MAX_ITEMS = 20;
+    private static final int MAX_MOVES = 10;
+
+    /** How far it looks back in the customer's Kafka partition for moves that the planner does not report. */
+    private static final long MAX_EVENTS = 200_000;
+
+    private final Servers servers;
+    private final Executor threads;
+    private final ShardMap map;
+    private final String customer;
+    private final @Nullable String wantedItem;
+    private final Instant now = Instant.now();
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private boolean allStoresAnswered = true;
+
+    /** @param item absent for all items */
+    public CustomerSurvey(Servers servers, Executor threads, String customer, @Nullable String item) {
+        ItemId unused = new ItemId(customer, item == null ? ItemId.WHOLE_CUSTOMER : item);
+        this.servers = servers;
+        this.threads = threads;
+        this.map = new ShardMap(servers.etcd());
+        this.customer = customer;
+        this.wantedItem = ItemId.WHOLE_CUSTOMER.equals(item) ? null : item;
+    }
+
+    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies) {
+        Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
+        Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
+        PartitionId newItems = map.homeOfCustomer(customer).partition();
+        if (new Erasures(servers.etcd()).unfinished().containsKey(customer)) {
+            warnings.add("The customer is being erased, and is refused until a run of foreshard erase ends.");
+            allStoresAnswered = false;
+        }
+        map.rule().ifPresent(servers::follow);
+        Set<String> stored = storedItems();
+        Optional<Map<ReportingJob, CustomerReport>> answers =
+                ofJobs.await(why -> warn("The jobs cannot be asked", why));
+        answers.ifPresent(known -> JobQueries.JOBS.stream()
+                .filter(job -> !known.containsKey(job))
+                .forEach(job -> warnings.add("The " + JobQueries.nameOf(job) + " " + queries.silence() + ".")));
+        JobReports reports = new JobReports(answers.orElse(Map.of()));
+
+        // The jobs' items come first, since they are the ones in use.
+        List<String> names = Stream.concat(reports.items().stream(), stored.stream())
+                .filter(name -> wantedItem == null || name.equals(wantedItem) || name.equals(ItemId.WHOLE_CUSTOMER))
+                .distinct()
+                .toList();
+        if (wantedItem == null) {
+            // The stores have listed only their first items, which need not be the ones in use.
+            stored.addAll(awaitAll(names.stream()
+                    .limit(MAX_ITEMS)
+                    .filter(name -> !stored.contains(name) && !name.equals(ItemId.WHOLE_CUSTOMER))
+                    .map(this::askHome)
+                    .toList()));
+        }
+        List<ItemFacts> facts = names.stream()
+                .limit(MAX_ITEMS)
+                .map(name -> factsOf(name, stored))
+                .toList();
+        List<PastMove> moves = moves(reports, facts);
+        Controls controls = Controls.read(servers, now);
+        MovesUnderWay underWay = MovesUnderWay.read(servers, controls, now);
+        ItemExplainer explainer = new ItemExplainer(
+                underWay, reports, ofPolicies.await(why -> warn("The policies cannot be read", why)), moves);
+        boolean exists = !stored.isEmpty();
+        boolean controlGroup = servers.configuration().controlGroup().contains(customer);
+
+        List<String> sentences = new ArrayList<>(List.of(exists ? presence(newItems) : absence(!facts.isEmpty())));
+        if (exists || !facts.isEmpty()) {
+            sentences.add(
+                    controlGroup
+                            ? "The customer is in the control group, which the planner never moves, so that the benefit can be measured."
+                            : "The customer is not in the control group.");
+        }
+        new CustomerMoveRecords(servers.etcd())
+                .of(customer)
+                .ifPresent(move -> sentences.add(
+                        (underWay.describe(move).text() + " " + PastMoves.why(move.trigger(), move.reason())).strip()));
+        return new Explanation(
+                now,
+                customer,
+                (exists || allStoresAnswered) ? Boolean.valueOf(exists) : null,
+                controlGroup,
+                newItems.name(),
+                sentences,
+                facts.stream().map(explainer::explain).toList(),
+                names.size() > MAX_ITEMS,
+                moves,
+                List.copyOf(warnings));
+    }
+
+    private String presence(PartitionId newItems) {
+        return "New items of customer " + customer + " are created in " + newItems + ", unless a policy forbids that.";
+    }
+
+    private String absence(boolean accessed) {
+        String subject = wantedItem == null ? "Customer " + customer : "Item " + customer + ":" + wantedItem;
+        if (!allStoresAnswered) {
+            return subject + " is in none of the stores that have answered.";
+        }
+        return subject + " does not exist: it was never written, or has been deleted."
+                + (accessed ? " The access logs name it, but without data there is nothing to move." : "");
+    }
+
+    private void warn(String what, String why) {
+        warnings.add(Words.sentence(what + ": " + why));
+    }
+
+    /** Returns some of the items that have data, and more than {@link #MAX_ITEMS} if there are that many. */
+    private Set<String> storedItems() {
+        List<Answer<List<String>>> answers = new ArrayList<>();
+        if (wantedItem != null) {
+            answers.add(askHome(wantedItem));
+        } else {
+            map.rule().ifPresent(rule -> rule.tableGroups().keySet().forEach(group -> answers.add(askHome(group))));
+            servers.configuration()
+                    .partitions()
+                    .keySet()
+                    .forEach(id -> answers.add(Answer.ask(threads, () -> ownedBy(id))));
+        }
+        return awaitAll(answers);
+    }
+
+    private Set<String> awaitAll(List<Answer<List<String>>> answers) {
+        Set<String> names = new TreeSet<>();
+        for (Answer<List<String>> answer : answers) {
+            answer.await(this::warnOfStore).ifPresent(names::addAll);
+        }
+        return names;
+    }
+
+    private void warnOfStore(String why) {
+        allStoresAnswered = false;
+        warn("A store cannot be asked", why);
+    }
+
+    private Answer<List<String>> askHome(String item) {
+        return Answer.ask(threads, () -> hasData(new ItemId(customer, item)) ? List.of(item) : List.of());
+    }
+
+    /** A customer of a table group that was erased or has only signed up has a record, but no rows. */
+    private boolean hasData(ItemId item) {
+        PartitionId home = map.locate(item).home().partition();
+        return !home.equals(Erasures.CLOSED)
+                && servers.ask(home, store -> store.inspect(item, PartitionStore.NO_OPERATIONS))
+                        .snapshot()
+                        .flatMap(ItemSnapshot::value)
+                        .filter(value -> !(value instanceof RowsValue rows && rows.size() == 0))
+                        .isPresent();
+    }
+
+    /** Copies in a former or a future home are left out. */
+    private List<String> ownedBy(PartitionId partition) {
+        return servers.ask(partition, store -> store.list(customer, Optional.empty(), MAX_ITEMS + 1)).stream()
+                .map(PartitionStore.Listed::item)
+                .filter(item -> map.locate(item).home().partition().equals(partition))
+                .map(ItemId::itemId)
+                .toList();
+    }
+
+    private ItemFacts factsOf(String name, Set<String> stored) {
+        ItemId item = new ItemId(customer, name);
+        Located located = map.locate(item);
+        boolean mayExist = name.equals(ItemId.WHOLE_CUSTOMER) ? !stored.isEmpty() : stored.contains(name);
+        return new ItemFacts(
+                item,
+                mayExist || !allStoresAnswered,
+                located,
+                located.level() == Located.Level.ITEM
+                        ? map.entryOf(item).flatMap(MapEntry::migrationId)
+                        : Optional.empty(),
+                new MigrationRecords(servers.etcd()).get(item).map(StoredRecord::record));
+    }
+
+    /** The planner reports the latest moves. The topic is searched only for those that it does not know. */
+    private List<PastMove> moves(JobReports reports, List<ItemFacts> items) {
+        History.Filter filter = new History.Filter(customer, wantedItem, Instant.EPOCH, null, MAX_MOVES);
+        PastMoves moves = new PastMoves(filter, servers::regionOf);
+        reports.moves().forEach(moves::add);
+        Set<String> reported =
+                reports.moves().stream().map(MigrationEvent::getMigrationId).collect(Collectors.toSet());
+        boolean complete = reports.hasPlanner()
+                && items.stream().flatMap(item -> item.movedBy().stream()).allMatch(reported::contains);
+        if (!complete) {
+            var unused = Answer.ask(threads, () -> new HistorySearch(servers).search(filter, moves, MAX_EVENTS, now))
+                    .await(why -> warn("The past moves cannot be read", why));
+        }
+        return moves.list();
+    }
+}

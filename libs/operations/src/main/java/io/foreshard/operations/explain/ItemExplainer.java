@@ -1,0 +1,259 @@
+package io.foreshard.operations.explain;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.PolicySet;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.explain.Explanation.Stay;
+import io.foreshard.operations.moves.LiveMove;
+import io.foreshard.operations.moves.MovesUnderWay;
+import io.foreshard.operations.moves.PastMove;
+import io.foreshard.operations.moves.PastMoves;
+import io.foreshard.schemas.ItemStanding;
+import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.PlacementPolicy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Combines what all sources know about the items of one customer, and puts it into sentences. It asks no server. For one thread. */
+final class ItemExplainer {
+
+    private final MovesUnderWay underWay;
+    private final ForeshardConfiguration configuration;
+    private final JobReports reports;
+    private final Map<String, PlacementPolicy> policiesByName;
+    private final PolicySet policies;
+    private final List<PastMove> moves;
+    private final Instant now;
+
+    /** @param policies empty if they cannot be read */
+    ItemExplainer(
+            MovesUnderWay underWay,
+            JobReports reports,
+            Optional<KnownPolicies.Content> policies,
+            List<PastMove> moves) {
+        this.underWay = underWay;
+        this.configuration = underWay.servers().configuration();
+        this.reports = reports;
+        this.policiesByName = policies.map(KnownPolicies.Content::byId).orElseGet(TreeMap::new);
+        this.policies = policies.map(KnownPolicies.Content::toPolicySet).orElseGet(PolicySet::new);
+        this.moves = moves;
+        this.now = underWay.now();
+    }
+
+    Explanation.Item explain(ItemFacts facts) {
+        ItemId item = facts.item();
+        String partition = facts.located().home().partition().name();
+        String region = underWay.servers().regionOf(partition);
+        Optional<ItemStanding> standing = reports.standingOf(item.itemId());
+        Optional<DemandReport> demand =
+                reports.demandOf(item.itemId()).map(reported -> new DemandReport(reported, configuration.timeScale()));
+        Optional<OperatorPolicy> policy = policies.of(item);
+        Optional<LiveMove> move = facts.migration().map(underWay::describe);
+        Optional<Instant> since = since(facts, standing);
+        List<String> regions = Stream.concat(Stream.of(region), standing.map(ItemStanding::getWantedRegion).stream())
+                .toList();
+        List<Control> controls = underWay.controls().concerning(item, List.of(partition), regions);
+        Optional<Double> score = standing.map(ItemStanding::getScore)
+                .or(() -> demand.flatMap(DemandReport::score).map(MobilityScore::getScore));
+        double threshold = standing.map(ItemStanding::getScoreThreshold)
+                .or(() -> policy.map(OperatorPolicy::scoreThresholdOrNull))
+                .orElse(configuration.planner().placement().scoreHigh());
+        Optional<Instant> nextScore = demand.flatMap(
+                report -> report.nextScore(configuration.analyzer().lateness()));
+        Optional<Stay> stay = stay(facts, policy, regions, standing);
+
+        List<String> sentences = new ArrayList<>(List.of(whereabouts(facts, region, since)));
+        policy.ifPresent(one -> sentences.addAll(describe(one)));
+        controls.forEach(control -> sentences.add(control.text()));
+        demand.ifPresent(report -> sentences.addAll(report.sentences(now)));
+        score.ifPresent(value -> sentences.add(describeScore(value, threshold, nextScore)));
+        move.filter(one -> isMoving(facts) || one.stuck()).ifPresent(one -> sentences.addAll(describe(one, controls)));
+        stay.ifPresent(one -> sentences.add(one.text()));
+        return new Explanation.Item(
+                item.itemId(),
+                partition,
+                region,
+                since.orElse(null),
+                policy.map(one -> policiesByName.get(one.id()))
+                        .map(KnownPolicies::describe)
+                        .orElse(null),
+                controls,
+                demand.map(DemandReport::byRegion).orElse(List.of()),
+                score.orElse(null),
+                threshold,
+                nextScore.orElse(null),
+                move.orElse(null),
+                stay.orElse(null),
+                sentences);
+    }
+
+    private static boolean isMoving(ItemFacts facts) {
+        return facts.migration()
+                .filter(record -> record.state() != MigrationState.COOLDOWN)
+                .isPresent();
+    }
+
+    private Optional<PastMove> arrival(ItemFacts facts) {
+        return moves.stream()
+                .filter(move -> move.outcome() == PastMove.Outcome.MOVED
+                        && facts.movedBy().equals(Optional.of(move.id())))
+                .findFirst();
+    }
+
+    private Optional<Instant> since(ItemFacts facts, Optional<ItemStanding> standing) {
+        String partition = facts.located().home().partition().name();
+        return arrival(facts)
+                .map(PastMove::time)
+                .or(() -> facts.migration()
+                        .filter(record -> facts.movedBy().equals(Optional.of(record.migrationId())))
+                        .map(MigrationRecord::stateSince))
+                .or(() -> standing.filter(one -> one.getHomePartition().equals(partition))
+                        .map(ItemStanding::getMovedAt)
+                        .map(this::clockTime));
+    }
+
+    private Instant clockTime(long eventMillis) {
+        return configuration.timeScale().toClockTime(Instant.ofEpochMilli(eventMillis));
+    }
+
+    private String whereabouts(ItemFacts facts, String region, Optional<Instant> since) {
+        String place = facts.located().home().partition() + (region.isEmpty() ? "" : " in " + region);
+        if (!facts.mayExist()) {
+            return "It has no data. Its home would be " + place + ".";
+        }
+        String lives = "It lives in " + place;
+        if (since.isPresent()) {
+            String why = arrival(facts)
+                    .map(move -> PastMoves.why(move.trigger(), move.reason()))
+                    .or(() -> facts.migration()
+                            .filter(record -> facts.movedBy().equals(Optional.of(record.migrationId())))
+                            .map(record -> PastMoves.why(
+                                    record.origin().trigger(), record.origin().reason())))
+                    .orElse("");
+            return (lives + ", where it moved at " + Words.time(since.get(), now) + ". " + why).strip();
+        }
+        return lives
+                + switch (facts.located().level()) {
+                    case RULE -> ", to which the default rule assigns its customer.";
+                    case CUSTOMER -> ", the home of its customer.";
+                    case ITEM ->
+                        facts.movedBy()
+                                .map(id -> ", where migration " + id + " has moved it.")
+                                .orElse(", apart from the home of its customer.");
+                };
+    }
+
+    private List<String> describe(OperatorPolicy policy) {
+        return Stream.of(policy.id(), policy.residencyId())
+                .distinct()
+                .flatMap(name -> Stream.ofNullable(policiesByName.get(name)))
+                .map(KnownPolicies::describe)
+                .map(one -> "Policy " + one.name() + " applies: " + one.demands() + ".")
+                .toList();
+    }
+
+    private String describeScore(double score, double threshold, Optional<Instant> next) {
+        return "Its mobility score is " + Words.significant(score) + ", and a move needs at least "
+                + Words.significant(threshold) + "."
+                + next.map(time -> " The next regular score is due at " + Words.time(time, now) + ".")
+                        .orElse("");
+    }
+
+    private static List<String> describe(LiveMove move, List<Control> mentioned) {
+        String obstacle = Objects.requireNonNullElse(move.obstacle(), "");
+        boolean repeats = mentioned.stream().anyMatch(control -> control.text().equals(obstacle));
+        return Stream.of(move.text(), PastMoves.why(move.trigger(), move.reason()), repeats ? "" : obstacle)
+                .filter(sentence -> !sentence.isEmpty())
+                .toList();
+    }
+
+    /** What rules out every move comes first, because the planner's reason would suggest that more accesses help. */
+    private Optional<Stay> stay(
+            ItemFacts facts, Optional<OperatorPolicy> policy, List<String> regions, Optional<ItemStanding> standing) {
+        Optional<Stay> stopped =
+                underWay.controls().stopping(facts.item(), regions).map(ItemExplainer::stay);
+        if (isMoving(facts)) {
+            return stopped.filter(unused -> facts.migration()
+                    .filter(record -> record.state().compareTo(MigrationState.FROZEN) < 0)
+                    .isPresent());
+        }
+        if (!facts.mayExist()) {
+            return Optional.of(stay("NO_DATA", "it was never written, or has been deleted", "A write creates it."));
+        }
+        if (configuration.controlGroup().contains(facts.item().customerId())) {
+            return Optional.of(stay(
+                    "CONTROL_GROUP",
+                    "the customer is in the control group",
+                    "An operator or a policy can still move it."));
+        }
+        return policy.flatMap(one -> stay(one, facts.located().home().partition()))
+                .or(() -> stopped)
+                .or(() -> standing.map(this::stay))
+                .or(() -> Optional.of(stayWithoutStanding(facts.item())));
+    }
+
+    private static Optional<Stay> stay(OperatorPolicy policy, PartitionId home) {
+        String outlook = "That lasts until an operator changes the policy.";
+        if (policy.excluded()) {
+            return Optional.of(stay("POLICY", "policy " + policy.id() + " excludes it from moves", outlook));
+        }
+        return policy.pinnedPartition()
+                .filter(home::equals)
+                .map(pin -> stay("POLICY", "policy " + policy.residencyId() + " pins it to " + pin, outlook));
+    }
+
+    private static Stay stay(Control control) {
+        return control.kind() == ControlEntry.Kind.HOLD
+                ? stay("HELD", "an operator holds it", "That lasts until the hold is ended.")
+                : stay("PAUSED", "an operator has paused its moves", "That lasts until they are resumed.");
+    }
+
+    private Stay stay(ItemStanding standing) {
+        boolean isAboutToMove = Set.of("DUE", "MOVING", "PROBATION").contains(standing.getCause());
+        String wanted = standing.getWantedRegion();
+        String stays =
+                wanted == null ? "It does not move now: " : "It does not move now, though " + wanted + " asks for it: ";
+        String opening = isAboutToMove ? "No executor has begun its move yet: " : stays;
+        return new Stay(
+                standing.getCause(),
+                (Words.sentence(opening + standing.getReason()) + " " + standing.getOutlook()).strip(),
+                Optional.ofNullable(standing.getUntil()).map(this::clockTime).orElse(null));
+    }
+
+    private Stay stayWithoutStanding(ItemId item) {
+        if (!reports.hasPlanner()) {
+            return new Stay("UNKNOWN", "Only the planner can say why it does not move, and it has not answered.", null);
+        }
+        if (reports.standingOf(ItemId.WHOLE_CUSTOMER).isPresent()) {
+            return new Stay(
+                    "WITH_CUSTOMER",
+                    "It moves with its customer: the access logs name no items, so see " + item.customerId() + ":*.",
+                    null);
+        }
+        boolean unused =
+                reports.hasAnalyzer() && reports.demandOf(item.itemId()).isEmpty();
+        return stay(
+                "NO_DEMAND",
+                unused ? "no access to it is known" : "the planner knows no access from another region",
+                "That changes when accesses come from another region.");
+    }
+
+    private static Stay stay(String code, String reason, String outlook) {
+        return new Stay(code, "It does not move now: " + reason + ". " + outlook, null);
+    }
+}

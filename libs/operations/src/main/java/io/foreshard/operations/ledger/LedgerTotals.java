@@ -1,0 +1,212 @@
+package io.foreshard.operations.ledger;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.foreshard.operations.OperationsJson;
+import io.foreshard.operations.Words;
+import io.foreshard.schemas.LedgerEntry;
+import io.foreshard.schemas.LedgerKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Sums the ledger for the treated customers, the control group, and the stays that an operator or a policy has imposed. An entry counts once however often it
+ * comes, and a stay that is still open counts with its latest figures. Not thread-safe.
+ */
+public final class LedgerTotals {
+
+    private static final double MILLIS_PER_SECOND = 1000;
+
+    private final long sinceMillis;
+    private final Map<Account, Sums> closed = new EnumMap<>(Account.class);
+    private final Map<StayKey, LedgerEntry> open = new HashMap<>();
+    private final Set<String> seen = new HashSet<>();
+    private final Calibration calibration = new Calibration();
+    private long advised;
+    private double advisedMillis;
+
+    private enum Account {
+        TREATED,
+        CONTROL,
+        IMPOSED;
+
+        /** Earlier releases did not mark imposed moves, but the planner never moves the control group. */
+        static Account of(LedgerEntry entry) {
+            if (entry.getImposed() || (entry.getControl() && entry.getPreviousRegion() != null)) {
+                return IMPOSED;
+            }
+            return entry.getControl() ? CONTROL : TREATED;
+        }
+    }
+
+    private record StayKey(String customer, String item, long begin, String region) {
+
+        static StayKey of(LedgerEntry entry) {
+            return new StayKey(entry.getCustomerId(), entry.getItemId(), entry.getBegin(), entry.getRegion());
+        }
+    }
+
+    private static final class Sums {
+        private final Set<String> items = new HashSet<>();
+        private Benefit.Group figures = new Benefit.Group(0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+        private void add(LedgerEntry entry) {
+            items.add(entry.getCustomerId() + ":" + entry.getItemId());
+            figures = new Benefit.Group(
+                    items.size(),
+                    figures.accesses() + entry.getAccesses(),
+                    figures.remoteAccesses() + entry.getRemoteAccesses(),
+                    figures.costMillis() + entry.getCostMillis(),
+                    figures.leastMillis() + entry.getLeastMillis(),
+                    figures.moves() + (entry.getMoved() ? 1 : 0),
+                    figures.returned() + (entry.getReturned() ? 1 : 0),
+                    figures.predictedMillis() + entry.getPredictedMillis(),
+                    figures.savedMillis() + entry.getSavedMillis());
+        }
+
+        private Sums copy() {
+            Sums copy = new Sums();
+            copy.items.addAll(items);
+            copy.figures = figures;
+            return copy;
+        }
+    }
+
+    /** @param sinceMillis entries that end before this event time are left out */
+    public LedgerTotals(long sinceMillis) {
+        this.sinceMillis = sinceMillis;
+    }
+
+    public void add(LedgerEntry entry) {
+        if (entry.getKind() == LedgerKind.STAY) {
+            open.remove(StayKey.of(entry));
+        }
+        if (entry.getEnd() < sinceMillis || entry.getKind() == LedgerKind.REASON) {
+            return;
+        }
+        if (entry.getKind() == LedgerKind.OPEN_STAY) {
+            open.merge(
+                    StayKey.of(entry),
+                    entry,
+                    (known, next) -> next.getAccesses() >= known.getAccesses() ? next : known);
+        } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
+            advised++;
+            advisedMillis += entry.getPredictedMillis();
+        } else if (entry.getKind() == LedgerKind.STAY && seen.add(entry.getId())) {
+            closed.computeIfAbsent(Account.of(entry), unused -> new Sums()).add(entry);
+            Double expected = entry.getExpectedAccesses();
+            if (expected != null && !entry.getImposed()) {
+                calibration.add(expected, entry.getAccesses() - entry.getRemoteAccesses());
+            }
+        }
+    }
+
+    private Benefit.Group group(Account account) {
+        Sums sums = closed.getOrDefault(account, new Sums()).copy();
+        open.values().stream().filter(entry -> Account.of(entry) == account).forEach(sums::add);
+        return sums.figures;
+    }
+
+    /** @param since the clock time from which the entries count */
+    Benefit benefit(Instant since) {
+        Benefit.Group treated = group(Account.TREATED);
+        Benefit.Group control = group(Account.CONTROL);
+        Benefit.Group imposed = group(Account.IMPOSED);
+        return new Benefit(
+                since, treated, control, imposed, advised, advisedMillis, sentences(treated, control, imposed));
+    }
+
+    private List<String> sentences(Benefit.Group treated, Benefit.Group control, Benefit.Group imposed) {
+        List<String> sentences = new ArrayList<>();
+        if (treated.moves() > 0 || treated.savedMillis() != 0) {
+            sentences.add("The planner has made " + Words.count(treated.moves(), "move")
+                    + ". After their own cost, its moves have "
+                    + (treated.savedMillis() < 0 ? "lost " : "saved ") + seconds(Math.abs(treated.savedMillis()))
+                    + " of waiting so far.");
+        } else {
+            sentences.add("The ledger has no move of the planner yet.");
+        }
+        if (treated.accesses() > 0) {
+            sentences.add("Customers that may move: " + describe(treated));
+        }
+        if (control.accesses() > 0) {
+            sentences.add("The control group, which the planner never moves: " + describe(control));
+        }
+        if (imposed.moves() > 0) {
+            sentences.add("Operators and policies have made " + Words.count(imposed.moves(), "move")
+                    + ". The stays after them count for neither group.");
+        }
+        if (advised > 0) {
+            sentences.add("The planner has advised " + Words.count(advised, "move") + " with a predicted saving of "
+                    + seconds(advisedMillis) + ".");
+        }
+        return sentences;
+    }
+
+    private static String describe(Benefit.Group group) {
+        return remoteShare(group) + " of " + Words.count(group.accesses(), "access")
+                + " came from another region, at a cost of " + perAccess(group, group.costMillis()) + " per access.";
+    }
+
+    /** Returns a table for people. */
+    public String table() {
+        List<Benefit.Group> groups =
+                Arrays.stream(Account.values()).map(this::group).toList();
+        StringBuilder text = new StringBuilder(line("", List.of("treated", "control", "imposed")));
+        BiConsumer<String, Function<Benefit.Group, Object>> row =
+                (name, cell) -> text.append(line(name, groups.stream().map(cell).toList()));
+        row.accept("items", Benefit.Group::items);
+        row.accept("accesses", Benefit.Group::accesses);
+        row.accept("from another region", LedgerTotals::remoteShare);
+        row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
+        row.accept("... with perfect foresight", group -> perAccess(group, group.leastMillis()));
+        row.accept("moves", Benefit.Group::moves);
+        row.accept("... reversed before paying off", Benefit.Group::returned);
+        row.accept("saving, predicted", group -> seconds(group.predictedMillis()));
+        row.accept("saving, actual", group -> seconds(group.savedMillis()));
+        text.append(calibration.chart());
+        if (advised > 0) {
+            text.append("Advised, not carried out: " + advised + " moves with a predicted saving of "
+                    + seconds(advisedMillis) + "\n");
+        }
+        return text.toString();
+    }
+
+    /** Returns the same for programs, in the units of the ledger's entries. */
+    public String json() {
+        ObjectNode all = JsonNodeFactory.instance.objectNode();
+        for (Account account : Account.values()) {
+            all.set(account.name().toLowerCase(Locale.ROOT), OperationsJson.tree(group(account)));
+        }
+        calibration.writeTo(all.putArray("calibration"));
+        return all.put("advisedMoves", advised)
+                .put("advisedSavingMillis", advisedMillis)
+                .toPrettyString();
+    }
+
+    private static String remoteShare(Benefit.Group group) {
+        return group.accesses() == 0 ? "-" : Words.decimal(100.0 * group.remoteAccesses() / group.accesses()) + " %";
+    }
+
+    private static String perAccess(Benefit.Group group, double millis) {
+        return group.accesses() == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", millis / group.accesses());
+    }
+
+    private static String seconds(double millis) {
+        return Words.decimal(millis / MILLIS_PER_SECOND) + " s";
+    }
+
+    private static String line(String name, List<?> cells) {
+        return String.format(Locale.ROOT, "%-34s%14s%14s%14s%n", name, cells.get(0), cells.get(1), cells.get(2));
+    }
+}

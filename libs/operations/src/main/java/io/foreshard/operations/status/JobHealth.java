@@ -1,0 +1,158 @@
+package io.foreshard.operations.status;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.kafka.Offsets;
+import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.ReportingJob;
+import io.foreshard.schemas.codec.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether the jobs run, by a query that they have to answer, and how far they are behind, by the offsets of their latest checkpoints. The watermark
+ * would not do for that, because it also stays behind while no access comes. Thread-safe.
+ */
+public final class JobHealth {
+
+    /** Any id will do, because the jobs also answer for a customer that they do not know. */
+    private static final String PROBE = "foreshard-status";
+
+    /** A job may be behind by this much, and by two intervals of its checkpoints. */
+    private static final Duration TOLERATED_LAG = Duration.ofMinutes(5);
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final Servers servers;
+    private final JobQueries queries;
+    private final ServerChecks checks;
+    private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+
+    /** @param age of the oldest record that the job has not checkpointed yet */
+    public record Lag(long records, Duration age) {}
+
+    public JobHealth(Servers servers, JobQueries queries) {
+        this.servers = servers;
+        this.queries = queries;
+        this.checks = new ServerChecks(servers);
+    }
+
+    /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
+    public synchronized List<Status.Part> check() {
+        Map<ReportingJob, CustomerReport> answers = queries.ask(PROBE, null);
+        List<Status.Part> parts = new ArrayList<>();
+        JobQueries.JOBS.forEach(job -> parts.add(judge(job, answers.containsKey(job), lagOf(job))));
+        parts.addAll(LogHealth.judge(servers.configuration(), answers.get(ReportingJob.ANALYZER)));
+        return parts;
+    }
+
+    public Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {
+        ForeshardConfiguration configuration = servers.configuration();
+        Duration checkpoints = job == ReportingJob.ANALYZER
+                ? configuration.analyzer().checkpointInterval()
+                : configuration.planner().checkpointInterval();
+        boolean behind = lag.filter(known -> known.age().compareTo(TOLERATED_LAG.plus(checkpoints.multipliedBy(2))) > 0)
+                .isPresent();
+        // A silent job whose checkpoints keep up may only be slow.
+        Health ifSilent = behind || lag.isEmpty() ? Health.FAILED : Health.UNKNOWN;
+        Health ifAnswering = behind ? Health.WARNING : Health.OK;
+        Health health = answers ? ifAnswering : ifSilent;
+        String progress = lag.map(known -> known.records() == 0
+                        ? "it has read all its input"
+                        : "its latest checkpoint is " + Words.duration(known.age()) + " and "
+                                + Words.count(known.records(), "record") + " behind its input")
+                .orElse("it has completed no checkpoint yet");
+        return new Status.Part(
+                Status.Kind.JOB,
+                JobQueries.nameOf(job),
+                health,
+                (answers ? "answers" : queries.silence()) + "; " + progress,
+                lag.map(known -> known.age().toSeconds()).orElse(null),
+                null);
+    }
+
+    private Optional<Lag> lagOf(ReportingJob job) {
+        KafkaConfiguration kafka = servers.configuration().kafka();
+        Set<String> topics = new HashSet<>(servers.configuration().accessLogs().allTopics());
+        Arrays.stream(Topic.values()).map(kafka::name).forEach(topics::add);
+        topics.remove(kafka.name(Topic.CUSTOMER_QUERIES)); // the probe itself is no backlog
+        String group = kafka.topicPrefix()
+                + (job == ReportingJob.ANALYZER ? "foreshard-access-pattern-analyzer" : "foreshard-migration-planner");
+        Map<TopicPartition, Long> committed = new HashMap<>();
+        checks.askKafka(
+                        "Describe",
+                        () -> servers.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                .forEach((partition, offset) -> {
+                    if (offset != null && topics.contains(partition.topic())) {
+                        committed.put(partition, offset.offset());
+                    }
+                });
+        if (committed.isEmpty()) {
+            return Optional.empty();
+        }
+        KafkaConsumer<byte[], byte[]> reader = consumer();
+        reader.assign(committed.keySet());
+        Offsets.Range unread = new Offsets(committed).until(new Offsets(reader.endOffsets(committed.keySet())));
+        return Optional.of(oldest(reader, unread)
+                .map(time -> new Lag(unread.size(), Duration.ofMillis(Math.max(0, System.currentTimeMillis() - time))))
+                .orElse(new Lag(0, Duration.ZERO)));
+    }
+
+    /** Returns the earliest time among the first records of each partition. A range that holds only markers of transactions has none. */
+    private static Optional<Long> oldest(KafkaConsumer<byte[], byte[]> reader, Offsets.Range range) {
+        Set<TopicPartition> unread = new HashSet<>(range.nonEmpty());
+        reader.assign(unread);
+        reader.resume(unread);
+        unread.forEach(partition -> reader.seek(partition, range.from().of(partition)));
+        List<Long> times = new ArrayList<>();
+        long deadline = System.nanoTime() + READ_TIMEOUT.toNanos();
+        while (!unread.isEmpty() && System.nanoTime() - deadline < 0) {
+            ConsumerRecords<byte[], byte[]> records = reader.poll(POLL);
+            for (TopicPartition partition : List.copyOf(unread)) {
+                Optional<Long> first =
+                        records.records(partition).stream().findFirst().map(ConsumerRecord::timestamp);
+                first.ifPresent(times::add);
+                if (first.isPresent()
+                        || reader.position(partition) >= range.to().of(partition)) {
+                    unread.remove(partition);
+                    reader.pause(List.of(partition));
+                }
+            }
+        }
+        if (!unread.isEmpty()) {
+            throw OperationException.unavailable("Kafka did not show in time how far the jobs are behind", null);
+        }
+        return times.stream().min(Comparator.naturalOrder());
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer() {
+        if (consumer == null) {
+            Map<String, Object> properties =
+                    TopicReading.properties(servers.configuration().kafka(), servers.from());
+            properties.put("max.partition.fetch.bytes", 16 * 1024); // one record of each partition is enough
+            consumer = servers.keep(
+                    new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
+        }
+        return consumer;
+    }
+}

@@ -1,0 +1,247 @@
+package io.foreshard.operations.status;
+
+import io.foreshard.configuration.CacheConfiguration;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.core.Region;
+import io.foreshard.operations.Answer;
+import io.foreshard.operations.NoAnswer;
+import io.foreshard.operations.OperationException;
+import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.actions.Controls;
+import io.foreshard.operations.actions.PolicyConfirmation;
+import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.kafka.Offsets;
+import io.foreshard.operations.ledger.Benefit;
+import io.foreshard.operations.moves.LiveMove;
+import io.foreshard.operations.moves.LiveMoves;
+import io.foreshard.operations.status.Status.Kind;
+import io.foreshard.operations.status.Status.Part;
+import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.codec.Topic;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Asks all parts of a deployment at the same time, and judges their answers. Thread-safe. */
+public record StatusSurvey(
+        Servers servers,
+        Executor threads,
+        Supplier<List<Part>> jobs,
+        Supplier<LiveMoves> moves,
+        Supplier<Benefit> benefit) {
+
+    private static final int MAX_STUCK_MOVES = 20;
+    private static final int MAX_DEAD_LETTERS_READ = 50;
+
+    /** A dead letter causes a warning for this long. */
+    private static final Duration DEAD_LETTER_PERIOD = Duration.ofHours(1);
+
+    /** An erasure that began longer ago has most likely been interrupted. */
+    private static final Duration MAX_ERASURE_TIME = Duration.ofMinutes(5);
+
+    public Status take() {
+        Answer<List<Part>> ofJobs = Answer.ask(threads, jobs);
+        Answer<LiveMoves> ofMoves = Answer.ask(threads, moves);
+        Answer<Benefit> ofLedger = Answer.ask(threads, benefit);
+        Answer<Controls> controls = Answer.ask(threads, () -> Controls.read(servers, Instant.now()));
+        Answer<Part> deadLetters = ask(Kind.DEAD_LETTERS, "dead letters", this::deadLetters);
+        Answer<List<Part>> erasures = Answer.ask(threads, this::erasures);
+
+        Answer<List<Part>> policies = Answer.ask(threads, this::policies);
+        List<Part> parts = new ArrayList<>();
+        askServersAndProcesses().forEach(answer -> parts.add(answer.get()));
+        ofJobs.await(why -> {
+                    JobQueries.JOBS.forEach(job -> parts.add(unknown(Kind.JOB, JobQueries.nameOf(job), why)));
+                    parts.add(unknown(Kind.ACCESS_LOG, LogHealth.ALL, why));
+                })
+                .ifPresent(parts::addAll);
+        parts.add(deadLetters.get());
+        Optional<LiveMoves> live = ofMoves.await(why -> parts.add(unknown(Kind.MOVES, "moves", why)));
+        live.map(StatusSurvey::judge).ifPresent(parts::add);
+        erasures.await(why -> parts.add(unknown(Kind.MOVES, "erasures", why))).ifPresent(parts::addAll);
+        policies.await(why -> parts.add(unknown(Kind.POLICIES, "policies", why)))
+                .ifPresent(parts::addAll);
+        Optional<Controls> set = controls.await(why -> parts.add(unknown(Kind.ETCD, "pauses and holds", why)));
+        // The ledger says nothing about health, so it has no row.
+        Health health = Collections.max(parts.stream().map(Part::health).toList());
+        return new Status(
+                Instant.now(),
+                health,
+                summary(health, parts),
+                parts,
+                live.map(LiveMoves::moves).orElse(List.of()).stream()
+                        .filter(LiveMove::stuck)
+                        .limit(MAX_STUCK_MOVES)
+                        .toList(),
+                set.map(Controls::all).orElse(List.of()),
+                ofLedger.await(why -> {}).orElse(null));
+    }
+
+    private List<Answer<Part>> askServersAndProcesses() {
+        ServerChecks checks = new ServerChecks(servers);
+        ForeshardConfiguration configuration = servers.configuration();
+        List<Answer<Part>> answers = new ArrayList<>();
+        answers.add(askServer(Kind.KAFKA, "kafka", checks::kafka));
+        answers.add(askServer(Kind.ETCD, "etcd", checks::etcd));
+        for (PartitionConfiguration partition : configuration.partitions().values()) {
+            answers.add(askServer(Kind.PARTITION, "partition " + partition.id(), () -> checks.partition(partition)));
+        }
+        for (CacheConfiguration cache : configuration.caches().values()) {
+            answers.add(askServer(Kind.CACHE, "cache of " + cache.region(), () -> servers.askCache(cache)));
+        }
+        answers.add(ask(Kind.EXECUTORS, "executors", this::executors));
+        if (!configuration.sidecars().isEmpty()) {
+            answers.add(ask(Kind.SIDECARS, "sidecars", this::sidecars));
+        }
+        return answers;
+    }
+
+    private Answer<Part> askServer(Kind kind, String name, Supplier<String> check) {
+        return Answer.ask(threads, () -> {
+            try {
+                return new Part(kind, name, Health.OK, check.get());
+            } catch (RuntimeException e) {
+                String why = OperationException.describe(e);
+                return NoAnswer.explains(e) ? unknown(kind, name, why) : new Part(kind, name, Health.FAILED, why);
+            }
+        });
+    }
+
+    private Answer<Part> ask(Kind kind, String name, Supplier<Part> check) {
+        return Answer.ask(threads, () -> {
+            try {
+                return check.get();
+            } catch (RuntimeException e) {
+                return unknown(kind, name, OperationException.describe(e));
+            }
+        });
+    }
+
+    /** A part that cannot be asked may well be working. If another server is in the way, that has a row of its own. */
+    static Part unknown(Kind kind, String name, String why) {
+        return new Part(kind, name, Health.UNKNOWN, "not known: " + why);
+    }
+
+    private Part executors() {
+        List<String> names = Membership.list(servers.etcd()).stream()
+                .map(Membership.Member::id)
+                .toList();
+        return names.isEmpty()
+                ? new Part(Kind.EXECUTORS, "executors", Health.FAILED, "none is running, so nothing moves")
+                : new Part(
+                        Kind.EXECUTORS, "executors", Health.OK, names.size() + " running: " + String.join(", ", names));
+    }
+
+    private Part sidecars() {
+        Map<String, Integer> running = sidecarsByRegion(servers);
+        List<String> regions = servers.configuration().sidecars().keySet().stream()
+                .map(Region::name)
+                .toList();
+        String text = regions.stream()
+                .map(region -> (running.containsKey(region) ? running.get(region) : "none") + " in " + region)
+                .collect(Collectors.joining(", "));
+        return new Part(
+                Kind.SIDECARS, "sidecars", running.keySet().containsAll(regions) ? Health.OK : Health.FAILED, text);
+    }
+
+    /** The name of a sidecar is its region, a hyphen and its process id. */
+    static Map<String, Integer> sidecarsByRegion(Servers servers) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String name : new KeyRuleRegister(servers.etcd()).runningSidecars()) {
+            counts.merge(name.substring(0, Math.max(0, name.lastIndexOf('-'))), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    /** Reads only the latest ones. More are counted by their offsets, which also count the markers of transactions. */
+    private Part deadLetters() {
+        return servers.read(Topic.DEAD_LETTERS, reading -> {
+            List<TopicPartition> partitions = reading.partitions();
+            Offsets.Range recent = reading.offsetsAt(partitions, Instant.now().minus(DEAD_LETTER_PERIOD))
+                    .until(reading.ends(partitions));
+            List<DeadLetter> latest = new ArrayList<>();
+            reading.read(
+                    recent.latest(MAX_DEAD_LETTERS_READ),
+                    reading.decoding(DeadLetter.class, latest::add, unreadable -> {}));
+            if (latest.isEmpty()) {
+                return new Part(Kind.DEAD_LETTERS, "dead letters", Health.OK, "none in the last hour");
+            }
+            String count = recent.size() <= MAX_DEAD_LETTERS_READ
+                    ? Words.number(latest.size())
+                    : "about " + Words.number(recent.size());
+            DeadLetter letter = latest.get(latest.size() - 1);
+            return new Part(
+                    Kind.DEAD_LETTERS,
+                    "dead letters",
+                    Health.WARNING,
+                    count + " in the last hour, the latest from " + letter.getTopic() + ": " + letter.getDetail()
+                            + "; see: foreshard tail dead-letters --since 1h");
+        });
+    }
+
+    /** Has a row only if a policy may not be in force. */
+    private List<Part> policies() {
+        PolicyRegister.Stored stored = new PolicyRegister(servers.etcd()).read();
+        if (stored.names().isEmpty()) {
+            return List.of();
+        }
+        List<String> findings = new ArrayList<>(new PolicyConfirmation(servers).missingProcesses(stored.revision()));
+        List<String> absent = stored.versions().unknownOf(stored.names());
+        if (!absent.isEmpty()) {
+            findings.add("etcd has only the names of " + absent + "; run foreshard init");
+        }
+        return findings.isEmpty()
+                ? List.of()
+                : List.of(new Part(Kind.POLICIES, "policies", Health.WARNING, String.join("; ", findings)));
+    }
+
+    private List<Part> erasures() {
+        Instant now = Instant.now();
+        return new Erasures(servers.etcd())
+                .unfinished().entrySet().stream()
+                        .map(erasure -> new Part(
+                                Kind.MOVES,
+                                "erasure of " + erasure.getKey(),
+                                erasure.getValue().plus(MAX_ERASURE_TIME).isBefore(now) ? Health.WARNING : Health.OK,
+                                "began " + Words.time(erasure.getValue(), now)
+                                        + "; the customer is refused until a run of foreshard erase ends"))
+                        .toList();
+    }
+
+    private static Part judge(LiveMoves moves) {
+        return new Part(
+                Kind.MOVES,
+                "moves",
+                moves.stuck() == 0 ? Health.OK : Health.WARNING,
+                Words.number(moves.underWay()) + " under way, " + Words.number(moves.stuck()) + " stuck, "
+                        + Words.number(moves.coolingDown()) + " in their cooldown");
+    }
+
+    private static String summary(Health health, List<Part> parts) {
+        String worst = parts.stream()
+                .filter(part -> part.health() == health)
+                .map(Part::name)
+                .collect(Collectors.joining(", "));
+        return switch (health) {
+            case OK -> "All parts work.";
+            case WARNING -> "Something needs attention: " + worst + ".";
+            case UNKNOWN -> "Something could not be checked: " + worst + ".";
+            case FAILED -> "Something has failed: " + worst + ".";
+        };
+    }
+}

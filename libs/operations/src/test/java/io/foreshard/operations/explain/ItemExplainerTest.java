@@ -1,0 +1,212 @@
+package io.foreshard.operations.explain;
+
+import static io.foreshard.operations.Samples.NOW;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.controlplane.controls.ControlEntry;
+import io.foreshard.controlplane.shardmap.Located;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Verdict;
+import io.foreshard.operations.Samples;
+import io.foreshard.operations.actions.Control;
+import io.foreshard.operations.actions.Controls;
+import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.moves.MovesUnderWay;
+import io.foreshard.schemas.CustomerReport;
+import io.foreshard.schemas.ItemDemand;
+import io.foreshard.schemas.ItemStanding;
+import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.ObservedDemand;
+import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.schemas.RegionForecast;
+import io.foreshard.schemas.ReportingJob;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ItemExplainerTest {
+
+    private static final ItemId CART = new ItemId("ann", "cart");
+
+    private final ConfigurationDocument document = Samples.document();
+    private final Map<ReportingJob, CustomerReport> reports = new EnumMap<>(ReportingJob.class);
+    private final List<Control> controls = new ArrayList<>();
+    private final SortedMap<String, PlacementPolicy> policies = new TreeMap<>();
+
+    private Explanation.Item explain(MigrationRecord... migration) {
+        MovesUnderWay underWay =
+                new MovesUnderWay(Samples.servers(document), new Controls(controls), Map.of(), true, NOW);
+        Located home = new Located(new Home(Samples.EU, 3), Located.Level.CUSTOMER, 1, 1);
+        return new ItemExplainer(
+                        underWay,
+                        new JobReports(reports),
+                        Optional.of(new KnownPolicies.Content(policies, List.of(), List.of(), List.of())),
+                        List.of())
+                .explain(new ItemFacts(
+                        CART, true, home, Optional.empty(), Stream.of(migration).findFirst()));
+    }
+
+    private Explanation.Stay stay() {
+        return Objects.requireNonNull(explain().stay());
+    }
+
+    private static CustomerReport.Builder report(ReportingJob job) {
+        return CustomerReport.newBuilder()
+                .setQueryId("q")
+                .setJob(job)
+                .setTimestamp(0)
+                .setEventTimeNow(0);
+    }
+
+    private void plannerReports(String item, String cause, @Nullable Instant until) {
+        ItemStanding standing = ItemStanding.newBuilder()
+                .setItemId(item)
+                .setHomePartition("eu-1")
+                .setHomeRegion("eu")
+                .setScore(0.01234)
+                .setScoreThreshold(0.3)
+                .setCause(cause)
+                .setWantedRegion("us")
+                .setReason("the reason")
+                .setOutlook("The outlook.")
+                .setUntil(until == null ? null : until.toEpochMilli())
+                .build();
+        reports.put(
+                ReportingJob.PLANNER,
+                report(ReportingJob.PLANNER).setPlacements(List.of(standing)).build());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "NO_DEMAND",
+                "PATIENCE",
+                "SCORE",
+                "BENEFIT",
+                "COOLDOWN",
+                "RETRY",
+                "POLICY",
+                "NO_ROOM",
+                "ADVISING",
+                "CATCHING_UP"
+            })
+    void thePlannersReasonIsPassedOnWithItsEnd(String cause) {
+        plannerReports("cart", cause, NOW.plusSeconds(5));
+        assertEquals(
+                new Explanation.Stay(
+                        cause,
+                        "It does not move now, though us asks for it: the reason. The outlook.",
+                        NOW.plusSeconds(5)),
+                stay());
+    }
+
+    @Test
+    void whatRulesOutEveryMoveComesBeforeThePlannersReason() {
+        plannerReports("cart", "PATIENCE", null);
+        controls.add(Samples.control(ControlEntry.Kind.PAUSE_REGION, "ap"));
+        controls.add(Samples.control(ControlEntry.Kind.HOLD, "ann:other"));
+        assertEquals("PATIENCE", stay().code());
+        controls.add(Samples.control(ControlEntry.Kind.PAUSE_REGION, "us"));
+        assertEquals("PAUSED", stay().code());
+        policies.put(
+                "still",
+                PlacementPolicy.newBuilder().setId("still").setExcluded(true).build());
+        assertEquals("POLICY", stay().code());
+        document.set("controlGroup.share", 1);
+        assertEquals("CONTROL_GROUP", stay().code());
+    }
+
+    @Test
+    void aSilentPlannerIsNotTakenForOneThatKnowsNoAccess() {
+        assertEquals("UNKNOWN", stay().code());
+        reports.put(ReportingJob.PLANNER, report(ReportingJob.PLANNER).build());
+        assertEquals("NO_DEMAND", stay().code());
+        plannerReports("*", "PATIENCE", null);
+        assertEquals("WITH_CUSTOMER", stay().code());
+    }
+
+    @Test
+    void anItemThatIsBeingMovedStaysOnlyIfItIsHeld() {
+        plannerReports("cart", "MOVING", null);
+        MigrationRecord copying = Samples.record("ann", MigrationState.REGISTERED, Verdict.CONFIDENT, NOW);
+        assertNull(explain(copying).stay());
+        controls.add(Samples.control(ControlEntry.Kind.HOLD, "ann:cart"));
+        assertEquals("HELD", Objects.requireNonNull(explain(copying).stay()).code());
+    }
+
+    @Test
+    void theForecastContinuesTheObservedWindowsAndCountsAccessesWithoutTheirWeight() {
+        plannerReports("cart", "SCORE", null);
+        analyzerReports();
+        Explanation.Item item = explain();
+        Instant eleven = Instant.parse("2026-03-01T11:00:00Z");
+        Instant one = Instant.parse("2026-03-01T13:00:00Z");
+        assertEquals(
+                new Explanation.Demand(
+                        "us",
+                        List.of(new Explanation.Window(eleven, NOW, 4), new Explanation.Window(NOW, one, 1)),
+                        List.of(
+                                new Explanation.Window(NOW, one, 3),
+                                new Explanation.Window(one, one.plusSeconds(3_600), 1.5)),
+                        "ARIMA(1,0,1)"),
+                item.demand().get(0));
+        assertEquals(
+                List.of(
+                        "It lives in eu-1 in eu, the home of its customer.",
+                        "Accesses in the last 2 h: 5 from us, 2 from eu.",
+                        "Accesses expected in the next 2 h: 4.5 from us, 0.0 from eu.",
+                        "Forecast model: ARIMA(1,0,1) for us.",
+                        "Its mobility score is 0.012, and a move needs at least 0.3. The next regular score is due at"
+                                + " 2026-03-01T13:05:00Z (in 65 min).",
+                        "It does not move now, though us asks for it: the reason. The outlook."),
+                item.sentences());
+    }
+
+    private void analyzerReports() {
+        RegionForecast forecast = RegionForecast.newBuilder()
+                .setRegion("us")
+                .setMean(0)
+                .setLower(0)
+                .setUpper(0)
+                .setModel("ARIMA(1,0,1)")
+                .setWindowMeans(List.of(6f, 3f))
+                .setAccessWeight(2)
+                .build();
+        MobilityScore score = new MobilityScore();
+        score.put("forecasts", List.of(forecast));
+        ItemDemand demand = ItemDemand.newBuilder()
+                .setItemId("cart")
+                .setObservedFrom(NOW.minusSeconds(3_600).toEpochMilli())
+                .setWindowMillis(3_600_000)
+                .setObserved(List.of(
+                        ObservedDemand.newBuilder()
+                                .setRegion("eu")
+                                .setCounts(List.of(2, 0))
+                                .build(),
+                        ObservedDemand.newBuilder()
+                                .setRegion("us")
+                                .setCounts(List.of(4, 1))
+                                .build()))
+                .setScore(score)
+                .build();
+        reports.put(
+                ReportingJob.ANALYZER,
+                report(ReportingJob.ANALYZER).setDemands(List.of(demand)).build());
+    }
+}

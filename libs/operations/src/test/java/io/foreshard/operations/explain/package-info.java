@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.explain;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.ledger;
+
+import org.jspecify.annotations.NullMarked;

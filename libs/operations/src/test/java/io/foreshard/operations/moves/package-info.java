@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.moves;
+
+import org.jspecify.annotations.NullMarked;

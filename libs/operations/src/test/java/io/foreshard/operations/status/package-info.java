@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.status;
+
+import org.jspecify.annotations.NullMarked;
