@@ -3,7 +3,7 @@
 <Configuration status="error">
   <Appenders><Console name="err" target="SYSTEM_ERR"><PatternLayout pattern="%level %msg%n"/></Console></Appenders>
   <Loggers>
-    <Logger name="io.foreshard.configuration.ConfigurationDocument" level="warn"/>
+    <Logger name="io.foreshard.configuration.document.ConfigurationDocument" level="warn"/>
     <Root level="off"><AppenderRef ref="err"/></Root>
   </Loggers>
 </Configuration>

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.JavaProgram;

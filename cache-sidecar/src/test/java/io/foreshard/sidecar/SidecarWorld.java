@@ -1,9 +1,9 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.schemas.AccessRun;

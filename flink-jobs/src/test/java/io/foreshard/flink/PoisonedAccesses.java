@@ -3,7 +3,7 @@ package io.foreshard.flink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;

@@ -3,7 +3,7 @@ package io.foreshard.flink;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;

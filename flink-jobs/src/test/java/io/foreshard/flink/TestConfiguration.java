@@ -1,8 +1,8 @@
 package io.foreshard.flink;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

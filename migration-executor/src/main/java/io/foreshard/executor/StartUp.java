@@ -1,7 +1,7 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.core.keys.KeyRules;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.DefaultRule;

@@ -1,9 +1,9 @@
 package io.foreshard.executor;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;

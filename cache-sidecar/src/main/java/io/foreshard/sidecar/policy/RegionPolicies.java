@@ -1,6 +1,6 @@
 package io.foreshard.sidecar.policy;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;

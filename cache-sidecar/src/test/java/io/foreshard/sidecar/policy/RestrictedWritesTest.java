@@ -3,7 +3,7 @@ package io.foreshard.sidecar.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;

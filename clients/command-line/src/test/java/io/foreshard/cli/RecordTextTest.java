@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;

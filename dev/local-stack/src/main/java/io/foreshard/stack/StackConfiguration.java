@@ -1,9 +1,9 @@
 package io.foreshard.stack;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration.Kind;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
 import io.foreshard.servers.KafkaSecurity;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.cli.Foreshard;
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ScoreTrigger;

@@ -1,6 +1,6 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.capacity.PartitionBoard;
 import io.foreshard.core.placement.PlacementConstraints;
 import io.foreshard.core.policy.PolicySet;

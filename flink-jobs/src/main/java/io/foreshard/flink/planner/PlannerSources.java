@@ -1,6 +1,6 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.flink.wire.RecordSource;

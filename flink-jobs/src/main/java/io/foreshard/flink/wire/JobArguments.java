@@ -1,8 +1,8 @@
 package io.foreshard.flink.wire;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

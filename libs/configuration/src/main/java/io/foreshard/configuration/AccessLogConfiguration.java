@@ -1,5 +1,7 @@
 package io.foreshard.configuration;
 
+import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.configuration.document.YamlText;
 import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
 import java.io.Serializable;

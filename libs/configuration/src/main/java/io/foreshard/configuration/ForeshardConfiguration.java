@@ -1,5 +1,8 @@
 package io.foreshard.configuration;
 
+import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.configuration.document.Option;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;

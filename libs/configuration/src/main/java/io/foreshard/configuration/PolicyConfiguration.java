@@ -1,5 +1,6 @@
 package io.foreshard.configuration;
 
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
 import java.nio.file.Path;

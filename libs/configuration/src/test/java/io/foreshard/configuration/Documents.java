@@ -1,5 +1,6 @@
 package io.foreshard.configuration;
 
+import io.foreshard.configuration.document.ConfigurationDocument;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

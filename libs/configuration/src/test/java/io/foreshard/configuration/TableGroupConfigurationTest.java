@@ -5,6 +5,7 @@ import static io.foreshard.configuration.Documents.small;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.FailedLogins;
 import java.io.IOException;

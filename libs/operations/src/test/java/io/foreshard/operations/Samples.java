@@ -1,6 +1,6 @@
 package io.foreshard.operations;
 
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;

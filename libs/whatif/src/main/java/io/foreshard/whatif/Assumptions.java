@@ -1,7 +1,7 @@
 package io.foreshard.whatif;
 
 import io.foreshard.configuration.AnalyzerConfiguration;
-import io.foreshard.configuration.SettingRecords;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.series.SeriesFamily;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.foreshard.whatif;
 import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.configuration.AnalyzerModel;
 import io.foreshard.configuration.LiveParameters;
-import io.foreshard.configuration.SettingRecords;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;

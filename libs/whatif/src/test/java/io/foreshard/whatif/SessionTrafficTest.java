@@ -3,7 +3,7 @@ package io.foreshard.whatif;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.SettingRecords;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.PlacementSettings;

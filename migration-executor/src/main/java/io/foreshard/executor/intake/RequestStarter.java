@@ -1,6 +1,6 @@
 package io.foreshard.executor.intake;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.executor.customers.CustomerRequests;
 import io.foreshard.executor.run.Limit;

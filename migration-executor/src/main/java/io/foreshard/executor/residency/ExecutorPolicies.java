@@ -1,6 +1,6 @@
 package io.foreshard.executor.residency;
 
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.workflows.policies.PolicyFence;
 import io.foreshard.workflows.policies.PolicyFollower;

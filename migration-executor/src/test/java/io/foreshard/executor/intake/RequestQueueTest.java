@@ -2,8 +2,8 @@ package io.foreshard.executor.intake;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.RequestTrigger;
 import io.foreshard.schemas.Verdict;

@@ -2,7 +2,7 @@ package io.foreshard.cli.policy;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;

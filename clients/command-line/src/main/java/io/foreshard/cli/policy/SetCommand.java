@@ -1,7 +1,7 @@
 package io.foreshard.cli.policy;
 
 import io.foreshard.configuration.DurationText;
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.policy.OperatorPolicy;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
-import io.foreshard.configuration.PoliciesInForce;
+import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.policy.AllowedHomes;

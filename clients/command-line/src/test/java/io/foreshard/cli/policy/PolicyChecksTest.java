@@ -3,8 +3,8 @@ package io.foreshard.cli.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.schemas.PlacementPolicy;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.foreshard.benchmarks.measure;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.KafkaServer;

@@ -1,8 +1,8 @@
 package io.foreshard.benchmarks.pipeline;
 
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.TimeScale;
 import io.foreshard.flink.AccessPatternAnalyzer;
 import io.foreshard.flink.analyzer.AnalyzerGraph;

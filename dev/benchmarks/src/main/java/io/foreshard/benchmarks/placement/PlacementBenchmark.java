@@ -2,7 +2,7 @@ package io.foreshard.benchmarks.placement;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
 import io.foreshard.configuration.DurationText;
-import io.foreshard.configuration.SettingRecords;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;

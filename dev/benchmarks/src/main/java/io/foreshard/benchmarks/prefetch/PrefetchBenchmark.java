@@ -1,8 +1,8 @@
 package io.foreshard.benchmarks.prefetch;
 
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
-import io.foreshard.configuration.SettingRecords;
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.report.Report;

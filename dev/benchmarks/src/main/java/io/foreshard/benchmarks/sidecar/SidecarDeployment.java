@@ -3,7 +3,7 @@ package io.foreshard.benchmarks.sidecar;
 import io.foreshard.benchmarks.measure.Program;
 import io.foreshard.benchmarks.measure.Servers;
 import io.foreshard.benchmarks.measure.Stopwatch;
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.PortLease;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.PolicyJson;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.core.ItemId;

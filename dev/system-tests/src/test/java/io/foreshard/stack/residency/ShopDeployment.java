@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
-import io.foreshard.configuration.ConfigurationDocument;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Role;
 import io.foreshard.jdbc.ForeshardDataSource;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.configuration.PolicyJson;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.SessionLease;

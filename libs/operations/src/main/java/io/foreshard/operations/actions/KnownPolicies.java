@@ -1,8 +1,8 @@
 package io.foreshard.operations.actions;
 
 import io.foreshard.configuration.DurationText;
-import io.foreshard.configuration.PoliciesInForce;
-import io.foreshard.configuration.PolicyJson;
+import io.foreshard.configuration.policies.PoliciesInForce;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.core.policy.PolicySet;

@@ -4,7 +4,7 @@ import static io.foreshard.operations.Samples.NOW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.foreshard.configuration.ConfigurationDocument;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.core.Home;

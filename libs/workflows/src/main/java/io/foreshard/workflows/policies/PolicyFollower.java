@@ -1,7 +1,7 @@
 package io.foreshard.workflows.policies;
 
-import io.foreshard.configuration.PoliciesInForce;
-import io.foreshard.configuration.PolicyJson;
+import io.foreshard.configuration.policies.PoliciesInForce;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;

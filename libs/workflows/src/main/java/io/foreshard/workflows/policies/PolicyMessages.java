@@ -2,7 +2,7 @@ package io.foreshard.workflows.policies;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.foreshard.configuration.PolicyJson;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersion.Position;
 import io.foreshard.core.policy.PublishedPolicies;

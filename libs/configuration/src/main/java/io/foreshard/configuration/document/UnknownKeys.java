@@ -1,5 +1,7 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.Violation;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

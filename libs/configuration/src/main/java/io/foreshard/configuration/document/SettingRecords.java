@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import io.foreshard.core.Setting;
 import java.lang.reflect.ParameterizedType;

@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.policies;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;

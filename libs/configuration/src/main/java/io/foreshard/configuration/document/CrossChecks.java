@@ -1,5 +1,13 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.GroupedTable;
+import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.configuration.Violation;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.Topic;

@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;

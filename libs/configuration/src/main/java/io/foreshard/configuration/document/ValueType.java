@@ -1,5 +1,10 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.Endpoint;
+import io.foreshard.configuration.GroupedTable;
+import io.foreshard.configuration.LogField;
+import io.foreshard.configuration.Secret;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.keys.KeyRule;

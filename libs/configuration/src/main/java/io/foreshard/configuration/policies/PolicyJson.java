@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.policies;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,8 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import java.io.IOException;

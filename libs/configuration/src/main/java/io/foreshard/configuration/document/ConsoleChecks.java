@@ -1,5 +1,8 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.ConsoleConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.Violation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import java.lang.reflect.Type;
 import java.time.Duration;

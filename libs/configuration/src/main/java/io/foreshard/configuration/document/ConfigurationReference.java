@@ -1,5 +1,6 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

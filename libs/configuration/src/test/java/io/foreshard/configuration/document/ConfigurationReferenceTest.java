@@ -1,7 +1,8 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.Violation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

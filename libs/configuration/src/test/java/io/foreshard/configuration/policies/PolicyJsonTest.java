@@ -1,4 +1,4 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.policies;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,10 +1,12 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import java.io.IOException;
 import java.nio.file.Files;

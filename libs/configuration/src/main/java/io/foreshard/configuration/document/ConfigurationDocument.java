@@ -1,5 +1,12 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.Violation;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -73,7 +80,7 @@ public final class ConfigurationDocument {
     }
 
     /**
-     * Sets {@code a.b.c} to text, a number, a truth value, a {@link Duration} or an {@link Endpoint}.
+     * Sets {@code a.b.c} to text, a number, a truth value, a {@link Duration} or an {@code Endpoint}.
      *
      * @throws ConfigurationException if the option is retired: a tool or test that sets it would not get what it asks for
      */

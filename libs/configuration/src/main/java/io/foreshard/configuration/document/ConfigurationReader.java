@@ -1,5 +1,8 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.Violation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;

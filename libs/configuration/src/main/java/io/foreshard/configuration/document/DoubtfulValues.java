@@ -1,5 +1,8 @@
-package io.foreshard.configuration;
+package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.AnalyzerConfiguration;
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.Secret;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
