@@ -1,8 +1,8 @@
 package io.foreshard.flink;
 
 import io.foreshard.flink.analyzer.AnalyzerGraph;
-import io.foreshard.flink.wire.JobDescription;
-import io.foreshard.flink.wire.JobSubmission;
+import io.foreshard.flink.submission.JobDescription;
+import io.foreshard.flink.submission.JobSubmission;
 
 /** Reads the access logs, forecasts from where each item will be used, and publishes scores, runs and anomalies. */
 public final class AccessPatternAnalyzer {

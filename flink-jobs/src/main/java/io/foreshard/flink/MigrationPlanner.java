@@ -1,8 +1,8 @@
 package io.foreshard.flink;
 
 import io.foreshard.flink.planner.PlannerGraph;
-import io.foreshard.flink.wire.JobDescription;
-import io.foreshard.flink.wire.JobSubmission;
+import io.foreshard.flink.submission.JobDescription;
+import io.foreshard.flink.submission.JobSubmission;
 
 /** The job that decides which item moves where and when, and what is prefetched. Takes {@code --config foreshard.yaml}. */
 public final class MigrationPlanner {

@@ -3,7 +3,7 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.Region;
-import io.foreshard.flink.wire.RecordDecoding;
+import io.foreshard.flink.topics.RecordDecoding;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.AccessEventDecoder;

@@ -9,7 +9,7 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.core.Topology;
 import io.foreshard.core.mobility.AnalyzerOptions;
 import io.foreshard.core.window.WindowSize;
-import io.foreshard.flink.wire.JobRefusedException;
+import io.foreshard.flink.submission.JobRefusedException;
 import java.io.Serializable;
 import java.time.Duration;
 

@@ -4,7 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.flink.wire.RecordCheck;
+import io.foreshard.flink.topics.RecordCheck;
 import io.foreshard.schemas.ShardMapChange;
 import java.util.Map;
 import java.util.Optional;

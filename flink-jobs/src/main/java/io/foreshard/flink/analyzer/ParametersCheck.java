@@ -2,7 +2,7 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.configuration.LiveParameters;
 import io.foreshard.core.Region;
-import io.foreshard.flink.wire.RecordCheck;
+import io.foreshard.flink.topics.RecordCheck;
 import io.foreshard.schemas.AnalyzerParameters;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.flink.queries.Queries;
-import io.foreshard.flink.wire.JobWiring;
+import io.foreshard.flink.topics.JobWiring;
+import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.Received;
-import io.foreshard.flink.wire.RecordSource;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MapScope;

@@ -3,7 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
-import io.foreshard.flink.wire.RecordSource;
+import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MapScope;

@@ -2,10 +2,10 @@ package io.foreshard.flink.queries;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
-import io.foreshard.flink.wire.JobWiring;
+import io.foreshard.flink.topics.JobWiring;
+import io.foreshard.flink.topics.RecordSink;
+import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.Received;
-import io.foreshard.flink.wire.RecordSink;
-import io.foreshard.flink.wire.RecordSource;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;

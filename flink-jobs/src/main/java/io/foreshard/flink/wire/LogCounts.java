@@ -25,7 +25,7 @@ public record LogCounts(
 
     public static final ValueType<LogCounts> TYPE = ValueType.of(LogCounts.class, new Codec());
 
-    /** The side output of {@link JobWiring#read} for a source with event time. */
+    /** The side output of {@code JobWiring.read} for a source with event time. */
     public static final OutputTag<LogCounts> OUTPUT = new OutputTag<>("log-counts", TYPE);
 
     public LogCounts {

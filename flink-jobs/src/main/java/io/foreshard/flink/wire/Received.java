@@ -24,7 +24,7 @@ public record Received<T>(
         this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED);
     }
 
-    /** No record: it follows the last one of a batch, see {@link BatchedSource}. */
+    /** No record: it follows the last one of a batch, see {@code BatchedSource}. */
     public static <T> Received<T> endOfBatch() {
         return new Received<>(NOWHERE, null, null);
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.AccessPatternAnalyzer;
 import io.foreshard.flink.TestConfiguration;
-import io.foreshard.flink.wire.JobSubmission;
+import io.foreshard.flink.submission.JobSubmission;
 import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.apache.flink.configuration.Configuration;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.flink.topics.RecordDeserialization;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.RejectionReason;

@@ -2,8 +2,8 @@ package io.foreshard.benchmarks.pipeline;
 
 import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.flink.wire.JobDescription;
-import io.foreshard.flink.wire.JobSubmission;
+import io.foreshard.flink.submission.JobDescription;
+import io.foreshard.flink.submission.JobSubmission;
 import io.foreshard.stack.EmbeddedFlink;
 import java.nio.file.Path;
 import java.time.Duration;

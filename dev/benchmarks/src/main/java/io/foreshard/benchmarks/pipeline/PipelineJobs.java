@@ -6,7 +6,7 @@ import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.TimeScale;
 import io.foreshard.flink.AccessPatternAnalyzer;
 import io.foreshard.flink.analyzer.AnalyzerGraph;
-import io.foreshard.flink.wire.JobDescription;
+import io.foreshard.flink.submission.JobDescription;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,0 +1,219 @@
+package io.foreshard.flink.topics;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.core.Region;
+import io.foreshard.flink.wire.Incoming;
+import io.foreshard.flink.wire.Received;
+import io.foreshard.flink.wire.ReceivedCodec;
+import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.ProducerSettings;
+import java.io.Serializable;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.Function;
+import org.apache.avro.specific.SpecificRecord;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.connector.source.Source;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.sink.KafkaSink;
+import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+/**
+ * The ends of one job: its sources and sinks, with names, uids, event time and dead letters. For one thread, while the job is
+ * put together. Kafka is reached from the first region of the control plane, where the jobs run too.
+ */
+public final class JobWiring {
+
+    /** Records are fetched and written in batches: a request costs both sides as much as hundreds of them. Clock time. */
+    private static final Duration FETCH_WAIT = Duration.ofMillis(50);
+
+    private static final Duration LINGER = Duration.ofMillis(20);
+    private static final int FETCH_BYTES = 1024 * 1024;
+
+    /** Those that a fetch brings are counted together: the more there are, the less there is to do behind the source. */
+    private static final int RECORDS_PER_FETCH = 50_000;
+
+    private static final int BATCH_BYTES = 128 * 1024;
+
+    /**
+     * The broker aborts a transaction after this time, and the results in it are lost: longer than a checkpoint and a restart together. It is the
+     * brokers' own maximum, unless {@code transaction.max.timeout.ms} is changed.
+     */
+    public static final Duration TRANSACTION_TIMEOUT = Duration.ofMinutes(15);
+
+    private final StreamExecutionEnvironment environment;
+    private final ForeshardConfiguration configuration;
+    private final String job;
+    private final DeliveryGuarantee delivery;
+    private final Map<String, String> client;
+    private final List<DataStream<DeadLetter>> deadLetters = new ArrayList<>();
+
+    /**
+     * @param job name of the job, e.g. {@code migration-planner}: consumer group, and {@code rejectedBy} of dead letters
+     * @param delivery of the sinks
+     */
+    public JobWiring(
+            StreamExecutionEnvironment environment,
+            ForeshardConfiguration configuration,
+            String job,
+            DeliveryGuarantee delivery) {
+        this.environment = environment;
+        this.configuration = configuration;
+        this.job = job;
+        this.delivery = delivery;
+        this.client = clientProperties(configuration);
+    }
+
+    public StreamExecutionEnvironment environment() {
+        return environment;
+    }
+
+    public ForeshardConfiguration configuration() {
+        return configuration;
+    }
+
+    /** The good records of a topic; the others go to the dead letters. */
+    public <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> read(RecordSource<T> source) {
+        String name = source.topic().topicName();
+        RecordSource.Timing<T> timing = source.timingOrNull();
+        WatermarkStrategy<Incoming<T>> watermarks = timing == null
+                ? Watermarks.none()
+                : Watermarks.following(
+                        timing,
+                        configuration.analyzer().idleTimeout(),
+                        configuration.timeScale(),
+                        Clock.systemUTC(),
+                        configuration.analyzer().catchUpBound());
+        KafkaSource<Incoming<T>> kafka = kafkaSource(source);
+        DataStream<Incoming<T>> incoming =
+                stream(source, timing == null ? kafka : new BatchedSource<>(kafka), watermarks);
+        SingleOutputStreamOperator<Received<T>> accepted = incoming.process(
+                        new AcceptRecords<>(job, timing, configuration.timeScale()))
+                .returns(ReceivedCodec.typeOf(source.type()))
+                .name(name + ": accept")
+                .setParallelism(incoming.getParallelism())
+                .uid("accept-" + name);
+        deadLetters.add(accepted.getSideOutput(AcceptRecords.DEAD_LETTERS));
+        return accepted;
+    }
+
+    /** The records of a topic, decoded and nothing more: the least that any job has to do that reads it. */
+    public <T extends SpecificRecord> DataStream<?> decode(RecordSource<T> source) {
+        return stream(source, kafkaSource(source), WatermarkStrategy.noWatermarks());
+    }
+
+    private <T extends SpecificRecord> DataStream<Incoming<T>> stream(
+            RecordSource<T> source, Source<Incoming<T>, ?, ?> kafka, WatermarkStrategy<Incoming<T>> watermarks) {
+        String name = source.topic().topicName();
+        int partitions = configuration.kafka().settings(source.topic()).partitions();
+        return environment
+                .fromSource(kafka, watermarks, name, RecordDeserialization.typeOf(source.type()))
+                .setParallelism(Math.max(1, Math.min(environment.getParallelism(), partitions)))
+                .uid("source-" + name);
+    }
+
+    /** Sends records to a topic. */
+    public <T extends SpecificRecord> void write(DataStream<T> records, RecordSink<T> sink) {
+        write(records, sink, delivery);
+    }
+
+    /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
+    public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
+        write(records, sink, DeliveryGuarantee.AT_LEAST_ONCE);
+    }
+
+    private <T extends SpecificRecord> void write(
+            DataStream<T> records, RecordSink<T> sink, DeliveryGuarantee guarantee) {
+        String name = sink.topic().topicName();
+        records.sinkTo(kafkaSink(sink, guarantee)).name(name + " sink").uid("sink-" + name);
+    }
+
+    /** Sends records to a topic, with their customers as keys. */
+    public <T extends SpecificRecord> void writeByCustomer(DataStream<T> records, Topic topic, CustomerOf<T> customer) {
+        Class<T> type = records.getType().getTypeClass();
+        write(records, new RecordSink<>(type, topic, record -> RecordKeys.ofCustomer(customer.apply(record))));
+    }
+
+    /** The id of a record's customer. */
+    public interface CustomerOf<T> extends Function<T, String>, Serializable {}
+
+    /** Connects the dead letters of all sources; call it once, when everything is read. */
+    public void finish() {
+        RecordSink<DeadLetter> sink = new RecordSink<>(DeadLetter.class, Topic.DEAD_LETTERS, letter -> null);
+        deadLetters.stream().reduce((first, second) -> first.union(second)).ifPresent(all -> write(all, sink));
+    }
+
+    /** Of every Kafka client of a job; nothing in them is a file of the machine that submits it, unless the user says so. */
+    public static Map<String, String> clientProperties(ForeshardConfiguration configuration) {
+        Region here = configuration.controlPlaneRegions().get(0);
+        return Truststore.inline(configuration.kafka().clientProperties(here));
+    }
+
+    /** Begins with the topics' prefix, by which rights are granted. */
+    private String clientName() {
+        return configuration.kafka().topicPrefix() + "foreshard-" + job;
+    }
+
+    private <T extends SpecificRecord> KafkaSource<Incoming<T>> kafkaSource(RecordSource<T> source) {
+        List<String> topics = new ArrayList<>(List.of(configuration.kafka().name(source.topic())));
+        topics.addAll(source.furtherTopics());
+        return KafkaSource.<Incoming<T>>builder()
+                .setProperties(toProperties(source.timingOrNull() == null ? client : inBatches(client)))
+                .setGroupId(clientName())
+                .setClientIdPrefix(job + "-" + source.topic().topicName())
+                .setTopics(topics)
+                .setStartingOffsets(OffsetsInitializer.earliest())
+                .setProperty("partition.discovery.interval.ms", "10000")
+                .setProperty("allow.auto.create.topics", "false")
+                .setProperty("isolation.level", "read_committed")
+                .setDeserializer(new RecordDeserialization<>(
+                        source, client, configuration.kafka().name(Topic.SCHEMAS)))
+                .build();
+    }
+
+    /** Where records come without end; changes of a map are fetched immediately. */
+    private static Map<String, String> inBatches(Map<String, String> client) {
+        Map<String, String> properties = new HashMap<>(client);
+        properties.putIfAbsent("fetch.min.bytes", Integer.toString(FETCH_BYTES));
+        properties.putIfAbsent("max.partition.fetch.bytes", Integer.toString(2 * FETCH_BYTES));
+        properties.putIfAbsent("max.poll.records", Integer.toString(RECORDS_PER_FETCH));
+        properties.putIfAbsent("fetch.max.wait.ms", Long.toString(FETCH_WAIT.toMillis()));
+        return properties;
+    }
+
+    private <T extends SpecificRecord> KafkaSink<T> kafkaSink(RecordSink<T> sink, DeliveryGuarantee guarantee) {
+        String topic = configuration.kafka().name(sink.topic());
+        Properties properties = toProperties(ProducerSettings.reliable(client));
+        properties.setProperty("linger.ms", Long.toString(LINGER.toMillis()));
+        properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
+        properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
+        properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));
+        return KafkaSink.<T>builder()
+                .setKafkaProducerConfig(properties)
+                .setRecordSerializer(new RecordSerialization<>(topic, sink))
+                .setDeliveryGuarantee(guarantee)
+                .setTransactionalIdPrefix(clientName() + "-" + topic)
+                .build();
+    }
+
+    /** Flink reads the clients' metrics itself; beans of a job that was restarted in the same process would collide. */
+    private static final String METRICS_REPORTERS = "metric.reporters";
+
+    private static Properties toProperties(Map<String, ?> map) {
+        Properties properties = new Properties();
+        properties.setProperty(METRICS_REPORTERS, "");
+        map.forEach((key, value) -> properties.setProperty(key, value.toString()));
+        return properties;
+    }
+}

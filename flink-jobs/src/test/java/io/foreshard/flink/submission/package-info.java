@@ -1,0 +1,4 @@
+@NullUnmarked
+package io.foreshard.flink.submission;
+
+import org.jspecify.annotations.NullUnmarked;

@@ -1,0 +1,4 @@
+@NullUnmarked
+package io.foreshard.flink.topics;
+
+import org.jspecify.annotations.NullUnmarked;
