@@ -1,7 +1,23 @@
 package io.foreshard.cli;
 
 import io.foreshard.cli.erase.EraseCommand;
+import io.foreshard.cli.inspect.ExplainCommand;
+import io.foreshard.cli.inspect.HistoryCommand;
+import io.foreshard.cli.inspect.LedgerCommand;
+import io.foreshard.cli.inspect.StatusCommand;
+import io.foreshard.cli.inspect.TailCommand;
+import io.foreshard.cli.moves.CancelCommand;
+import io.foreshard.cli.moves.ControlCommands;
+import io.foreshard.cli.moves.DrainCommand;
+import io.foreshard.cli.moves.MigrateCommand;
+import io.foreshard.cli.moves.MigrationsCommand;
+import io.foreshard.cli.moves.RetryCommand;
+import io.foreshard.cli.moves.ReverseCommand;
 import io.foreshard.cli.policy.PolicyCommand;
+import io.foreshard.cli.setup.Checkup;
+import io.foreshard.cli.setup.EpochsCommand;
+import io.foreshard.cli.setup.MapCommand;
+import io.foreshard.cli.setup.ReloadCommand;
 import io.foreshard.cli.tables.AdoptCommand;
 import io.foreshard.cli.tables.TablesCommand;
 import io.foreshard.runtime.Service;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that wait for an answer of the jobs. */
-final class JobTimeout {
+public final class JobTimeout {
 
     @Option(
             names = "--timeout",
@@ -13,7 +13,7 @@ final class JobTimeout {
             description = "How long to wait for the jobs' answers; default: ${DEFAULT-VALUE}")
     private long seconds = Operations.DEFAULT_JOB_TIMEOUT.toSeconds();
 
-    Operations open(DeploymentCommand command) {
+    public Operations open(DeploymentCommand command) {
         if (seconds < 1 || seconds > Duration.ofMinutes(10).toSeconds()) {
             throw command.wrongUse("--timeout " + seconds + ": expected 1 to 600");
         }

@@ -2,7 +2,7 @@ package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CommandGroup;
-import io.foreshard.cli.SignUpCommand;
+import io.foreshard.cli.moves.SignUpCommand;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.controlplane.shardmap.ShardMap;

@@ -1,0 +1,84 @@
+package io.foreshard.cli.inspect;
+
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.cli.JobTimeout;
+import io.foreshard.cli.KeyNotes;
+import io.foreshard.core.ItemId;
+import io.foreshard.operations.Operations;
+import io.foreshard.operations.OperationsJson;
+import io.foreshard.operations.explain.Explanation;
+import io.foreshard.runtime.VisibleText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "explain",
+        description = "Says where a customer or an item lives, why it is there, and why it does not move now.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  foreshard explain alice", "  foreshard explain alice:cart --json"},
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:Explained.",
+            "1:An error, or a store that may hold it has not answered.",
+            "2:Wrong use.",
+            "3:No store holds this customer or item."
+        })
+public final class ExplainCommand extends DeploymentCommand {
+
+    private static final int NOT_FOUND = 3;
+
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]", description = "Without an item, the 20 items that were used last")
+    private String subject = "";
+
+    @Option(names = "--json", description = "As a JSON object, with the accesses of each window")
+    private boolean json;
+
+    @Mixin
+    private JobTimeout timeout = new JobTimeout();
+
+    @Override
+    protected int run() {
+        String[] names = subject.split(":", 2);
+        if (names.length == 2) {
+            ItemId item = deployment.item(subject);
+            names[0] = item.customerId();
+            KeyNotes.of(deployment.configuration()).about(item).ifPresent(err()::println);
+        }
+        Explanation explanation;
+        try (Operations operations = timeout.open(this)) {
+            explanation = operations.explain(names[0], names.length == 2 ? names[1] : null);
+        }
+        if (json) {
+            out().println(OperationsJson.text(explanation));
+        } else {
+            print(explanation);
+        }
+        Boolean exists = explanation.exists();
+        if (exists == null) {
+            throw new CommandFailure("whether the customer has data is not known");
+        }
+        return exists ? 0 : NOT_FOUND;
+    }
+
+    private void print(Explanation explanation) {
+        explanation.sentences().forEach(sentence -> out().println(VisibleText.of(sentence)));
+        for (Explanation.Item item : explanation.items()) {
+            String whole = item.item().equals(ItemId.WHOLE_CUSTOMER) ? " (the customer as a whole)" : "";
+            printSection(explanation.customer() + ":" + item.item() + whole, item.sentences());
+        }
+        if (explanation.moreItems()) {
+            out().println();
+            out().println("The customer has more items. Name one to see it: foreshard explain CUSTOMER:ITEM");
+        }
+        printSection(
+                "Last moves",
+                explanation.moves().stream()
+                        .map(move -> HistoryCommand.timeOf(move) + "  " + move.customer() + ":" + move.item() + "  "
+                                + move.text())
+                        .toList());
+        printSection("This explanation is incomplete", explanation.warnings());
+    }
+}

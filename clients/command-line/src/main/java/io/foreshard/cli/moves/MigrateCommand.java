@@ -1,0 +1,185 @@
+package io.foreshard.cli.moves;
+
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.Deployment;
+import io.foreshard.cli.KeyNotes;
+import io.foreshard.cli.policy.PolicyRecords;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.members.Membership;
+import io.foreshard.controlplane.members.ProtocolLevel;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.policy.PolicySet;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.actions.OperatorRequests;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.schemas.MigrationRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "migrate",
+        description =
+                "Asks the executors to move one item, or a whole customer with the items that it creates later. A customer's rows in a table group are the item CUSTOMER:GROUP.")
+public final class MigrateCommand extends RequestCommand {
+
+    private static final int PAGE = 1_000;
+
+    @Parameters(paramLabel = "CUSTOMER[:ITEM]")
+    private String item = "";
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "PARTITION|REGION",
+            description = "The target partition, or a region, in which a partition is drawn by free capacity")
+    private String to = "";
+
+    @Option(names = "--dry-run", description = "Changes nothing: prints the steps, and what is known to block them")
+    private boolean dryRun;
+
+    @Mixin
+    private AuthorOptions author = new AuthorOptions();
+
+    @Override
+    void checkArguments() {
+        if (dryRun && waits()) {
+            throw wrongUse("--dry-run moves nothing, so there is nothing to --wait for");
+        }
+        var unused = MoveTarget.named(deployment, to);
+    }
+
+    @Override
+    int run(EtcdClient client) {
+        ItemId id = item.contains(":") ? deployment.item(item) : new ItemId(item, ItemId.WHOLE_CUSTOMER);
+        KeyNotes.of(deployment.configuration()).about(id).ifPresent(err()::println);
+        PartitionId target = MoveTarget.named(deployment, to).partitionFor(id, client);
+        if (new Erasures(client).unfinished().containsKey(id.customerId())) {
+            throw new CommandFailure("customer " + id.customerId() + " is being erased; see foreshard status");
+        }
+        return id.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                ? migrateCustomer(client, id, target)
+                : migrate(client, id, target);
+    }
+
+    private OperatorRequests requests() {
+        return OperatorRequests.by(deployment.configuration(), author.author());
+    }
+
+    private int migrate(EtcdClient client, ItemId id, PartitionId target) {
+        Home home = new ShardMap(client).locate(id).home();
+        if (home.partition().equals(target)) {
+            throw new CommandFailure(item + " is already at " + target + ", epoch " + home.epoch());
+        }
+        if (dryRun) {
+            return dryRun(client, Map.of(id, home), target);
+        }
+        MigrationRequest request = requests().of(id, home, target);
+        return request(client, List.of(request), request.getId());
+    }
+
+    private int migrateCustomer(EtcdClient client, ItemId all, PartitionId target) {
+        String customer = all.customerId();
+        ShardMap map = new ShardMap(client);
+        Map<ItemId, Home> homes = homesOfCustomer(map, customer);
+        homes.putAll(homesOfRows(map, customer));
+        if (homes.isEmpty() && map.customer(customer).isEmpty()) {
+            throw new CommandFailure("customer " + customer + " has no items"
+                    + (deployment.configuration().tables().isEmpty() ? "" : " and no rows in a table group")
+                    + "; one item is CUSTOMER:ITEM");
+        }
+        homes.values().removeIf(home -> home.partition().equals(target));
+        Home home = map.homeOfCustomer(customer);
+        boolean asWhole = Membership.allSupport(client, ProtocolLevel.CUSTOMER_MOVES);
+        if (homes.isEmpty() && (!asWhole || home.partition().equals(target))) {
+            throw new CommandFailure("all items of " + customer + " are already at " + target);
+        }
+        if (dryRun) {
+            int code = dryRun(client, homes, target);
+            out().println(VisibleText.of(all) + ": new items would then be created in "
+                    + (asWhole ? target : home.partition()));
+            return code;
+        }
+        if (!asWhole) {
+            err().println("an executor of an earlier release is running, so only the items that exist now are moved");
+        }
+        List<MigrationRequest> requests =
+                asWhole ? List.of(requests().of(all, home, target)) : requests().ofGroup(homes, target);
+        String group = asWhole ? requests.get(0).getId() : requests.get(0).getGroup();
+        return request(client, requests, homes.size() + " migrations, group " + group);
+    }
+
+    /** The home of each item that its home partition holds; copies and shadows elsewhere are left out. */
+    private Map<ItemId, Home> homesOfCustomer(ShardMap map, String customerId) {
+        Map<ItemId, Home> homes = new TreeMap<>();
+        for (PartitionConfiguration partition :
+                deployment.configuration().partitions().values()) {
+            try (PartitionStore store = deployment.store(partition)) {
+                Optional<String> after = Optional.empty();
+                List<PartitionStore.Listed> page;
+                do {
+                    page = store.list(customerId, after, PAGE);
+                    for (PartitionStore.Listed listed : page) {
+                        Home home = map.locate(listed.item()).home();
+                        if (home.partition().equals(store.id())) {
+                            homes.put(listed.item(), home);
+                        }
+                        after = Optional.of(listed.item().itemId());
+                    }
+                } while (page.size() == PAGE);
+            }
+        }
+        return homes;
+    }
+
+    /** The home of each table group in which the customer has rows; stores do not list these among the items. */
+    private Map<ItemId, Home> homesOfRows(ShardMap map, String customerId) {
+        Map<ItemId, Home> homes = new TreeMap<>();
+        for (String group : deployment.configuration().tables().keySet()) {
+            ItemId rows = new ItemId(customerId, group);
+            Home home = map.locate(rows).home();
+            if (hasRows(
+                    rows,
+                    Deployment.known(
+                            deployment.configuration(), home.partition().name()))) {
+                homes.put(rows, home);
+            }
+        }
+        return homes;
+    }
+
+    /** A group that is configured but not installed yet must not keep the customer's other items from moving. */
+    private boolean hasRows(ItemId rows, PartitionId home) {
+        try (PartitionStore store =
+                deployment.store(deployment.configuration().partition(home).orElseThrow())) {
+            return store.inspect(rows).snapshot().isPresent();
+        } catch (StoreException e) {
+            if (e.code().isRetryable()) {
+                throw e;
+            }
+            err().println(VisibleText.of(rows + " is left out: " + e.getMessage()));
+            return false;
+        }
+    }
+
+    private int dryRun(EtcdClient client, Map<ItemId, Home> homes, PartitionId target) {
+        PolicySet policies = new PolicyRecords(deployment).read().toPolicySet();
+        boolean clear = true;
+        for (Map.Entry<ItemId, Home> one : homes.entrySet()) {
+            DryRun run = new DryRun(deployment, client, one.getKey(), one.getValue(), target);
+            clear &= run.print(out(), policies.of(one.getKey()));
+        }
+        return clear ? 0 : 1;
+    }
+}

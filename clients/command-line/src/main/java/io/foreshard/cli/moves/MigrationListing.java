@@ -1,0 +1,105 @@
+package io.foreshard.cli.moves;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.runtime.VisibleText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The migrations under way as people and programs read them: first those that are not over, the oldest first. Immutable.
+ *
+ * @param blockedCleanUps what keeps migrations from ending, by the migration's id
+ * @param reasons of requests, by the migration's id; those that are not known are left out
+ */
+record MigrationListing(
+        Topology topology,
+        OperatorControls controls,
+        Map<String, String> blockedCleanUps,
+        Map<String, String> reasons,
+        Instant now) {
+
+    static final String HEADER = "ITEM\tFROM -> TO\tSTATE\tATTEMPT\tMIGRATION\tREMARK";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private Comparator<StoredRecord> order() {
+        return Comparator.comparing((StoredRecord stored) -> isOver(stored.record()))
+                .thenComparing(stored -> stored.record().stateSince());
+    }
+
+    private boolean isOver(MigrationRecord record) {
+        return record.state().compareTo(MigrationState.COOLDOWN) >= 0
+                && record.state().compareTo(MigrationState.DONE) <= 0
+                && !blockedCleanUps.containsKey(record.migrationId());
+    }
+
+    List<String> lines(List<StoredRecord> migrations) {
+        return migrations.stream().sorted(order()).map(this::line).toList();
+    }
+
+    private String line(StoredRecord stored) {
+        MigrationRecord record = stored.record();
+        String remark = obstacle(record).map(why -> ", " + why).orElse("");
+        return VisibleText.of(record.item()) + "\t"
+                + record.sourceHome().partition() + " -> " + record.target() + "\t"
+                + record.state() + " since " + record.stateSince() + "\tepoch " + stored.epoch() + " claim "
+                + record.claim() + " of " + record.executor() + "\t" + record.migrationId() + "\tfor "
+                + age(record) + (reason(record).isEmpty() ? "" : ", " + VisibleText.of(reason(record))) + remark;
+    }
+
+    private String reason(MigrationRecord record) {
+        return reasons.getOrDefault(record.migrationId(), "");
+    }
+
+    private String age(MigrationRecord record) {
+        Duration age = Duration.between(record.stateSince(), now);
+        return age.toMinutes() < 2 ? Math.max(0, age.toSeconds()) + " s" : age.toMinutes() + " min";
+    }
+
+    /** What blocks its clean-up, or what an operator has set that keeps it from being cut over. */
+    private Optional<String> obstacle(MigrationRecord record) {
+        if (record.state().compareTo(MigrationState.FROZEN) >= 0) {
+            return Optional.ofNullable(blockedCleanUps.get(record.migrationId()))
+                    .map(reason -> "blocked: " + VisibleText.of(reason));
+        }
+        String hold = controls.held().get(record.item());
+        if (hold != null) {
+            return Optional.of("held: " + VisibleText.of(hold));
+        }
+        Optional<Region> from = topology.regionOf(record.sourceHome().partition());
+        Optional<Region> to = topology.regionOf(record.target());
+        boolean paused = from.isPresent() && to.isPresent() && controls.isPaused(record.item(), from.get(), to.get());
+        return paused ? Optional.of("paused") : Optional.empty();
+    }
+
+    String json(List<StoredRecord> migrations) {
+        ArrayNode all = JSON.createArrayNode();
+        for (StoredRecord stored : migrations.stream().sorted(order()).toList()) {
+            MigrationRecord record = stored.record();
+            all.addObject()
+                    .put("item", record.item().key())
+                    .put("source", record.sourceHome().partition().name())
+                    .put("target", record.target().name())
+                    .put("state", record.state().name())
+                    .put("since", record.stateSince().toString())
+                    .put("epoch", stored.epoch())
+                    .put("claim", record.claim())
+                    .put("executor", record.executor())
+                    .put("migration", record.migrationId())
+                    .put("obstacle", obstacle(record).orElse(null))
+                    .put("reason", reason(record));
+        }
+        return all.toPrettyString();
+    }
+}

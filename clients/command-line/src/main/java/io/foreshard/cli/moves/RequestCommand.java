@@ -1,0 +1,209 @@
+package io.foreshard.cli.moves;
+
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.cli.Publication;
+import io.foreshard.cli.policy.PolicyRecords;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.migrations.CustomerMoveRecords;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.policy.AllowedHomes;
+import io.foreshard.core.policy.PolicySet;
+import io.foreshard.operations.actions.OperatorRequests;
+import io.foreshard.operations.kafka.TopicReading;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.RequestTrigger;
+import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.MissingRight;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** A command that asks the executors for moves, and reports what they answer. */
+@Command(
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:Requested and not refused; with --wait, moved.",
+            "1:Refused, or another error; with --wait, also aborted.",
+            "2:Wrong use.",
+            "3:With --wait: no outcome within the timeout. The move continues."
+        })
+abstract class RequestCommand extends DeploymentCommand {
+
+    private static final int TIMED_OUT = 3;
+
+    /** A request may wait five minutes for its turn, and by default its copy may take as long. */
+    private static final int DEFAULT_TIMEOUT_SECONDS = 600;
+
+    /** An executor that is not at its limits accepts or refuses a request well within this time. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
+
+    @Option(
+            names = "--wait",
+            description = "Prints the progress, and waits until the new home serves the data or the move has failed")
+    private boolean wait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long --wait waits; default: " + DEFAULT_TIMEOUT_SECONDS)
+    private @Nullable Integer timeoutSeconds;
+
+    /** Does the work of the command and returns its exit code. */
+    abstract int run(EtcdClient client);
+
+    @Override
+    protected final int run() {
+        if (timeoutSeconds != null && (!wait || timeoutSeconds < 1)) {
+            throw wrongUse("--timeout needs --wait and at least 1 second");
+        }
+        checkArguments();
+        try (EtcdClient client = deployment.etcd()) {
+            return run(client);
+        }
+    }
+
+    /** Refuses what is wrong without asking a server. */
+    void checkArguments() {}
+
+    final boolean waits() {
+        return wait;
+    }
+
+    /**
+     * Sends requests of one customer and reports their outcome.
+     *
+     * @param description what follows the word "requested" in the output
+     * @return the exit code
+     */
+    final int request(EtcdClient client, List<MigrationRequest> requests, String description) {
+        requireAllowed(client, requests);
+        try (TopicReading events = deployment.reading(Topic.MIGRATION_EVENTS)) {
+            boolean following = startFollowing(events, requests.get(0).getCustomerId());
+            RequestedMoves moves = new RequestedMoves(wait ? this::printProgress : line -> {});
+            requests.forEach(request -> moves.add(request, underWayToSameTarget(client, request)));
+            byte[] key = RecordKeys.ofCustomer(requests.get(0).getCustomerId());
+            Publication.send(deployment, Topic.MIGRATION_REQUESTS, key, MigrationRequest.class, requests);
+            printProgress("requested " + description
+                    + (wait ? "; waiting for the outcome" : "; follow it with: foreshard migrations"));
+            if (!following) {
+                return 0;
+            }
+            return wait ? awaitOutcome(events, moves) : awaitAnswer(events, moves);
+        }
+    }
+
+    /** The executors would refuse these requests too, but one that is busy or stopped does not say so before this command has ended. */
+    private void requireAllowed(EtcdClient client, List<MigrationRequest> requests) {
+        if (requests.get(0).getTrigger() != RequestTrigger.OPERATOR
+                || new PolicyRegister(client).names().isEmpty()) {
+            return;
+        }
+        PolicySet policies;
+        try {
+            policies = new PolicyRecords(deployment).read().toPolicySet();
+        } catch (CommandFailure e) {
+            err().println("only the executors check the policies: " + e.getMessage());
+            return;
+        }
+        AllowedHomes homes = new AllowedHomes(deployment.configuration().toTopology());
+        List<String> refusals = new ArrayList<>();
+        for (MigrationRequest request : requests) {
+            ItemId item = new ItemId(request.getCustomerId(), request.getItemId());
+            policies.of(item)
+                    .flatMap(policy -> homes.refusalOfRequest(policy, new PartitionId(request.getTargetPartition())))
+                    .ifPresent(why ->
+                            refusals.add(RequestedMoves.stays(item.key(), request.getSourcePartition()) + ": " + why));
+        }
+        if (refusals.size() == requests.size()) {
+            throw new CommandFailure(String.join("\n", refusals));
+        }
+    }
+
+    /** A user who may send requests but not read the events can still request a move. */
+    private boolean startFollowing(TopicReading events, String customerId) {
+        try {
+            events.seekToEndOf(RecordKeys.ofCustomer(customerId));
+            return true;
+        } catch (AuthorizationException e) {
+            if (wait) {
+                throw e;
+            }
+            warnOfMissingRight(e);
+            return false;
+        }
+    }
+
+    private void warnOfMissingRight(KafkaException failure) {
+        err().println("a refusal cannot be reported here: " + MissingRight.explain(failure, "Read"));
+    }
+
+    /** The executors refuse a second request for such an item, but the migration that is under way fulfils it. */
+    private static Optional<String> underWayToSameTarget(EtcdClient client, MigrationRequest request) {
+        if (request.getItemId().equals(ItemId.WHOLE_CUSTOMER)) {
+            return new CustomerMoveRecords(client)
+                    .of(request.getCustomerId())
+                    .filter(move -> move.target().name().equals(request.getTargetPartition()))
+                    .map(CustomerMoveRecords.Move::id);
+        }
+        return new MigrationRecords(client)
+                .get(new ItemId(request.getCustomerId(), request.getItemId()))
+                .map(stored -> stored.record())
+                .filter(record -> record.target().name().equals(request.getTargetPartition())
+                        && record.state().compareTo(MigrationState.COOLDOWN) < 0)
+                .map(record -> record.migrationId());
+    }
+
+    private int awaitAnswer(TopicReading events, RequestedMoves moves) {
+        try {
+            if (!follow(events, moves, ANSWER_TIMEOUT, moves::areAnswered)) {
+                err().println("no executor has answered within " + ANSWER_TIMEOUT.toSeconds()
+                        + " s: the request waits for a limit, a pause or an executor, and expires after "
+                        + OperatorRequests.DEADLINE.toMinutes() + " minutes");
+            }
+        } catch (AuthorizationException e) {
+            warnOfMissingRight(e);
+        }
+        moves.refusals().forEach(err()::println);
+        return moves.refusals().isEmpty() ? 0 : 1;
+    }
+
+    private int awaitOutcome(TopicReading events, RequestedMoves moves) {
+        int seconds = timeoutSeconds == null ? DEFAULT_TIMEOUT_SECONDS : timeoutSeconds;
+        boolean settled = follow(events, moves, Duration.ofSeconds(seconds), moves::areSettled);
+        moves.failures().forEach(err()::println);
+        if (!settled) {
+            moves.pending().forEach(line -> err().println(line + " after " + seconds + " s"));
+            err().println("the request stays in force; follow it with: foreshard migrations");
+        }
+        if (!moves.failures().isEmpty()) {
+            return 1;
+        }
+        return settled ? 0 : TIMED_OUT;
+    }
+
+    /** Returns whether the condition came to hold in time. */
+    private static boolean follow(
+            TopicReading events, RequestedMoves moves, Duration timeout, BooleanSupplier condition) {
+        var reader = events.decoding(MigrationEvent.class, moves::accept, unreadable -> {});
+        return events.pollUntil(condition, timeout, reader);
+    }
+
+    private void printProgress(String line) {
+        out().println(line);
+        out().flush();
+    }
+}

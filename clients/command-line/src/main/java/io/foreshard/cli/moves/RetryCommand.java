@@ -1,0 +1,61 @@
+package io.foreshard.cli.moves;
+
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.Deployment;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.operations.actions.OperatorRequests;
+import io.foreshard.schemas.MigrationEvent;
+import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "retry",
+        description = {
+            "Asks the executors once more for the latest migration of an item, if that was aborted or refused.",
+            "It starts from where the item is now; the control group does not matter, policies do, like any request of an operator."
+        })
+public final class RetryCommand extends RequestCommand {
+
+    @Parameters(paramLabel = "CUSTOMER:ITEM")
+    private String item = "";
+
+    @Mixin
+    private AuthorOptions author = new AuthorOptions();
+
+    @Override
+    int run(EtcdClient client) {
+        ItemId id = deployment.item(item);
+        MigrationEvent latest = MigrationHistory.ofCustomer(deployment, id.customerId())
+                .latestByItem()
+                .get(id.itemId());
+        if (latest == null) {
+            throw new CommandFailure("no migration of " + item + " is on record");
+        }
+        MigrationState state = latest.getState();
+        if (state != MigrationState.ABORTED && state != MigrationState.REFUSED) {
+            throw new CommandFailure("the latest migration of " + item + ", " + latest.getMigrationId() + " to "
+                    + latest.getTargetPartition()
+                    + (state == MigrationState.ABORTING
+                            ? ", is still being aborted; see: foreshard migrations " + item
+                            : ", did not fail: it is " + state));
+        }
+        PartitionId target = Deployment.known(deployment.configuration(), latest.getTargetPartition());
+        Home home = new ShardMap(client).locate(id).home();
+        if (home.partition().equals(target)) {
+            throw new CommandFailure(item + " is already at " + target + ", epoch " + home.epoch());
+        }
+        MigrationRequest request =
+                OperatorRequests.by(deployment.configuration(), author.author()).of(id, home, target);
+        String description = request.getId() + " to " + target + ", since " + latest.getMigrationId() + " was " + state
+                + " (" + latest.getCause() + ")";
+        return request(client, List.of(request), description);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.inspect;
+
+import org.jspecify.annotations.NullMarked;

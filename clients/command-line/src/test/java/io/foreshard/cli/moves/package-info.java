@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.moves;
+
+import org.jspecify.annotations.NullMarked;
