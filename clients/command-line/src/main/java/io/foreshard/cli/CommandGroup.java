@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 public abstract class CommandGroup implements Runnable {
 
     @Spec
-    public CommandSpec spec = CommandSpec.create();
+    protected CommandSpec spec = CommandSpec.create();
 
     @Override
     public final void run() {

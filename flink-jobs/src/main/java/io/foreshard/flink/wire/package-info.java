@@ -1,5 +1,5 @@
 /**
- * How both jobs meet Kafka and Flink: sources, sinks, dead letters, event time, types, arguments and defaults.
+ * How values are serialized between the operators and in their state. Savepoints name the classes of snapshots and codecs, so these must not move.
  *
  * <p>This package is internal and may change in any release.
  */

@@ -1,6 +1,6 @@
 /**
- * {@code foreshard.yaml}: one options catalogue that drives parsing, defaults, environment overrides, validation and the
- * reference page, and the immutable records every process starts from.
+ * The sections of {@code foreshard.yaml}, as the immutable records that every process starts from. Their options drive the parsing, the defaults, the checks and
+ * the reference page in the package {@code document}.
  *
  * <p>This package is internal and may change in any release.
  */

@@ -1,5 +1,5 @@
 /**
- * Decides which version of a placement policy counts when etcd, the topic and a process hold different ones.
+ * Placement policies: which one applies to an item, which homes it allows, and which version counts when etcd, the topic and a process hold different ones.
  *
  * <p>This package is internal and may change in any release.
  */
