@@ -13,7 +13,7 @@ import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.executor.run.Parking;
-import io.foreshard.executor.run.PolicyCompliance;
+import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.RunSettings;
 import io.foreshard.executor.run.Stores;

@@ -25,7 +25,7 @@ import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionKeeper;
 import io.foreshard.executor.residency.PolicyEnforcer;
-import io.foreshard.executor.run.PolicyCompliance;
+import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;

@@ -1,5 +1,6 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.core.policy.PolicyCompliance;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.controlplane.client.SessionLease;

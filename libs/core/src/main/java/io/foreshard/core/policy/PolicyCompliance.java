@@ -1,12 +1,10 @@
-package io.foreshard.executor.run;
+package io.foreshard.core.policy;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
-import io.foreshard.core.policy.AllowedHomes;
-import io.foreshard.core.policy.OperatorPolicy;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,7 +19,7 @@ public record PolicyCompliance(
         AllowedHomes homes, Function<ItemId, Optional<OperatorPolicy>> policyOf, Predicate<PartitionId> evacuating) {
 
     /** The signal that makes it comply, or empty if it does. To be asked again: a signal may have come too early. */
-    Optional<Signal> demanded(Migration at) {
+    public Optional<Signal> demanded(Migration at) {
         return policyOf.apply(at.record().item())
                 .flatMap(policy -> demanded(at, policy))
                 .or(() -> demandedByEvacuation(at));

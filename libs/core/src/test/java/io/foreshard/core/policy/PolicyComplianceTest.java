@@ -1,4 +1,4 @@
-package io.foreshard.executor.run;
+package io.foreshard.core.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -16,8 +16,6 @@ import io.foreshard.core.migration.Origin;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
-import io.foreshard.core.policy.AllowedHomes;
-import io.foreshard.core.policy.OperatorPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
