@@ -1,5 +1,6 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.core.migration.MigrationState;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
@@ -180,7 +181,7 @@ final class CustomerMove {
         Optional<String> obstacle = Optional.empty();
         for (Map.Entry<ItemId, Home> one : left.entrySet()) {
             MigrationRecord other = others.get(one.getKey());
-            if (other == null || steps.givesWay(other, this::isCleanUpBlocked, Instant.now())) {
+            if (other == null || steps.givesWay(other, isCleanUpBlocked(other), Instant.now())) {
                 toRequest.add(one);
                 continue;
             }
@@ -196,7 +197,7 @@ final class CustomerMove {
     }
 
     private boolean isCleanUpBlocked(MigrationRecord other) {
-        return !new CleanUpObstacles(homes.etcd()).get(other).isEmpty();
+        return other.state() == MigrationState.COOLDOWN && new CleanUpObstacles(homes.etcd()).get(other).isPresent();
     }
 
     private void waitOrFail(String obstacle) {

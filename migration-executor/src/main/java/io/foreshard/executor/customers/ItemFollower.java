@@ -136,31 +136,25 @@ public final class ItemFollower {
         }
     }
 
-    private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
+    /** Deleted and expired items do not count: nothing would ever move them. */
+private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
         PartitionId target = moved.target();
         PartitionId present = customer.home().partition();
         if (customer.isBeingMoved()
-                || isSingleKey(customer, moved.item())
+                || !HomeChoice.mayFollow(moved.item(), target, present, customer.values(), startsAtHash(moved.item()))
                 || homes.obstacle(customer.id(), present, target).isPresent()) {
             return false;
         }
         try {
-            return HomeChoice.followsItem(
-                    moved.item(),
-                    target,
-                    present,
-                    customer.values(),
-                    partition -> homes.items().ownsAnyValue(partition, customer.id()));
+            return HomeChoice.otherHomes(target, present, customer.values()).stream().noneMatch(partition -> homes.items().ownsAnyValue(partition, customer.id()));
         } catch (StoreException e) {
             failures.warn("a customer has not followed its items: {}", e.getMessage());
             return false;
         }
     }
 
-    /** A session is a customer of one key, which starts at its hash to spare etcd. It creates no further items, so a handover would only leave a second entry. */
-    private boolean isSingleKey(ShardMap.Customer customer, ItemId item) {
+    private boolean startsAtHash(ItemId item) {
         ClientKey key = ClientKey.of(item);
-        return customer.values().size() == 1
-                && !keyRules.map(key.database(), key.name().array()).local();
+        return  !keyRules.map(key.database(), key.name().array()).local();
     }
 }

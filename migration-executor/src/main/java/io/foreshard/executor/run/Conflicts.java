@@ -1,5 +1,6 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.core.migration.Conflict;
 import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
@@ -23,36 +24,24 @@ record Conflicts(
 
     private static final Logger LOG = LoggerFactory.getLogger(Conflicts.class);
 
-    /**
-     * What an existing record means for a request. One in cooldown is removed if the request is its reverse, unless its old copy is known to be undeletable:
-     * the reverse would have to replace that copy, and if it were aborted, it could not clean up either. It gives up its cooldown if the
-     * request leads to a third partition, because an old copy is not worth keeping a busy item in the wrong region.
-     */
-    CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
-        if (existing.record().migrationId().equals(wanted.migrationId())) {
-            return CompletableFuture.completedFuture(StartResult.REPEATED);
-        }
-        MigrationState state = existing.record().state();
-        if (state != MigrationState.COOLDOWN && state != MigrationState.ABORTING) {
-            return CompletableFuture.completedFuture(StartResult.inProgress(existing));
-        }
-        return plane.obstacles().read(existing.record()).thenCompose(obstacle -> {
-            if (obstacle.isPresent()) {
-                return CompletableFuture.completedFuture(StartResult.blocked(existing, obstacle.get()));
-            }
-            if (!startsFromCooldown(existing.record(), wanted)) {
-                return CompletableFuture.completedFuture(StartResult.inProgress(existing));
-            }
-            if (wanted.target().equals(existing.record().sourceHome().partition())) {
-                return replace(existing, wanted);
-            }
-            return endCooldown
-                    .apply(existing.record())
-                    .thenApply(ends -> ends ? StartResult.LATER : StartResult.inProgress(existing));
-        });
-    }
+    /** Does what {@link Conflict} decides for an existing record. */
+CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
+return Conflict.dependsOnCleanUp(existing.record(), wanted)
+ ? plane.obstacles().read(existing.record()).thenCompose(obstacle -> resolve(existing, wanted, obstacle))
+ : resolve(existing, wanted, Optional.empty());
+}
 
-    private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
+private CompletableFuture<StartResult> resolve(StoredRecord existing, MigrationRecord wanted, Optional<String> obstacle) {
+return switch (Conflict.of(existing.record(), wanted, obstacle.isPresent())) {
+case REPEATED -> CompletableFuture.completedFuture(StartResult.REPEATED);
+case IN_PROGRESS -> CompletableFuture.completedFuture(StartResult.inProgress(existing));
+case BLOCKED -> CompletableFuture.completedFuture(StartResult.blocked(existing, obstacle.orElseThrow()));
+case REPLACES -> replace(existing, wanted);
+case ENDS_COOLDOWN -> endCooldown.apply(existing.record()).thenApply(ends -> ends ? StartResult.LATER : StartResult.inProgress(existing));
+};
+}
+
+private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
         // Its end is published first: once the record is gone nobody would do it.
         return observer.onReplaced(existing, wanted.migrationId())
                 .thenCompose(published -> plane.records().removeCooling(existing))
@@ -65,11 +54,6 @@ record Conflicts(
                     }
                     return StartResult.LATER;
                 });
-    }
-
-    private static boolean startsFromCooldown(MigrationRecord existing, MigrationRecord wanted) {
-        return existing.state() == MigrationState.COOLDOWN
-                && wanted.sourceHome().partition().equals(existing.target());
     }
 
     /** Why the record could not be created; a request that was fulfilled before is no refusal. */

@@ -1,5 +1,6 @@
 package io.foreshard.executor.intake;
 
+import org.junit.jupiter.params.provider.EnumSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -61,8 +62,14 @@ class IncomingRequestTest {
         assertEquals(waits, received(request).isPatient());
     }
 
-    @Test
-    void anIdGivesNoPermission() {
+    @ParameterizedTest
+@EnumSource(Trigger.class)
+void everyTriggerCanBeRequested(Trigger trigger) {
+assertEquals(trigger, MoveRequests.triggerOf(requests.of(trigger, CART, HOME, TARGET, "").build()));
+}
+
+@Test
+void anIdGivesNoPermission() {
         IncomingRequest incoming = received(requests.of(Trigger.SCORE, CART, HOME, TARGET, "")
                 .setId("evacuation-1")
                 .build());

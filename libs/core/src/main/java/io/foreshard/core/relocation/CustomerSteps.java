@@ -80,11 +80,11 @@ public record CustomerSteps(
      * Returns whether another migration of an item gives way to a request, as a cooldown or a probation does. An executor of an earlier release may refuse instead,
      * so the deadline ends the tries.
      */
-    public boolean givesWay(MigrationRecord other, Predicate<MigrationRecord> isCleanUpBlocked, Instant now) {
+    public boolean givesWay(MigrationRecord other, boolean isCleanUpBlocked, Instant now) {
         boolean isInTime = now.isBefore(deadline);
         if (other.state() == MigrationState.COOLDOWN) {
             boolean isReverse = Optional.of(other.sourceHome().partition()).equals(targetOf(other.item()));
-            return (isInTime || isReverse) && !isCleanUpBlocked.test(other);
+            return (isInTime || isReverse) && !isCleanUpBlocked;
         }
         boolean isUndecided = other.state().compareTo(MigrationState.FROZEN) < 0;
         return isInTime && isUndecided && other.verdict() == Verdict.PROBATION;

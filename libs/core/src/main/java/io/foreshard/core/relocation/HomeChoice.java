@@ -1,5 +1,6 @@
 package io.foreshard.core.relocation;
 
+import java.util.List;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -38,24 +39,33 @@ public final class HomeChoice {
     }
 
     /**
-     * Returns whether a customer follows an item that has moved, because nothing of it is left elsewhere.
+     * Returns whether a customer may follow an item that has moved. It does so if it has no live item in any of {@link #otherHomes}. A session is a customer of one key,
+     * which starts at its hash to spare etcd. It creates no further items, so a handover would only leave a second entry.
      *
      * @param entries the homes of the customer's items that the shard map names
-     * @param ownsAnyValue whether a partition has an item of the customer that is neither deleted nor expired; nothing would ever move the others
+     * @param startsAtHash whether the key rules create such a customer at its hash
      */
-    public static boolean followsItem(
-            ItemId moved,
-            PartitionId target,
-            PartitionId present,
-            Map<ItemId, Home> entries,
-            Predicate<PartitionId> ownsAnyValue) {
+    public static boolean mayFollow(ItemId moved, PartitionId target, PartitionId present, Map<ItemId, Home> entries, boolean startsAtHash) {
         Home arrived = entries.get(moved);
-        if (present.equals(target) || arrived == null || !arrived.partition().equals(target)) {
-            return false;
-        }
+        boolean isSession = startsAtHash && entries.size() == 1;
+        return !present.equals(target) && arrived != null && arrived.partition().equals(target) && !isSession;
+    }
+
+    /** Returns where a customer may have items outside the target. */
+    public static List<PartitionId> otherHomes(PartitionId target, PartitionId present, Map<ItemId, Home> entries) {
         return Stream.concat(Stream.of(present), entries.values().stream().map(Home::partition))
                 .distinct()
                 .filter(partition -> !partition.equals(target))
-                .noneMatch(ownsAnyValue);
+                .toList();
+    }
+
+    /**
+     * Returns where a customer of a table group without rows goes. The first sign-up wins while its partition accepts the customer, so that two regions do not pull it
+     * back and forth. If no partition accepts it, it stays.
+     *
+     * @param first the target that the earliest sign-up has recorded, if that is known
+     */
+    public static PartitionId ofSignUp(ItemId rows, PartitionId present, Optional<PartitionId> first, Region here, Targets targets) {
+        return first.filter(partition -> targets.accepts(partition, rows)).or(() -> targets.nearest(rows, here)).orElse(present);
     }
 }

@@ -234,9 +234,9 @@ class RelocationTest {
     void aCustomerFollowsItsLastItem() {
         Map<ItemId, Home> entries = Map.of(CART, new Home(EU_1, 5), new ItemId("anna", "wishes"), new Home(UK_1, 4));
 
-        assertTrue(HomeChoice.followsItem(CART, EU_1, US_1, entries, EU_1::equals));
-        assertFalse(HomeChoice.followsItem(CART, EU_1, US_1, entries, US_1::equals));
-        assertFalse(HomeChoice.followsItem(CART, EU_1, US_1, entries, UK_1::equals));
-        assertFalse(HomeChoice.followsItem(CART, EU_2, US_1, entries, one -> false), "the item has moved on");
-    }
+        assertTrue(HomeChoice.mayFollow(CART, EU_1, US_1, entries, true));
+assertEquals(List.of(US_1, UK_1), HomeChoice.otherHomes(EU_1, US_1, entries));
+assertFalse(HomeChoice.mayFollow(CART, EU_2, US_1, entries, false), "the item has moved on");
+assertFalse(HomeChoice.mayFollow(CART, EU_1, US_1, Map.of(CART, new Home(EU_1, 5)), true), "a session");
+}
 }

@@ -1,5 +1,6 @@
 package io.foreshard.workflows.homes;
 
+import io.foreshard.core.relocation.HomeChoice;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -82,12 +83,12 @@ public final class SignUps {
         }
         Targets places =
                 new Targets(new Relocations(configuration, controls.read(), spaces::get).chooser(), any -> policy);
-        PartitionId nearest = places.nearest(item, here).orElse(home.partition());
+        PartitionId nearest = HomeChoice.ofSignUp(item, home.partition(), Optional.empty(), here, places);
         Optional<PartitionId> target = store(home.partition())
                 .tables()
                 .orElseThrow(() -> new SignUpRefusedException("partition " + home.partition() + " cannot hold tables"))
                 .signUp(item, nearest)
-                .map(first -> places.accepts(first, item) ? first : nearest);
+                .map(first -> HomeChoice.ofSignUp(item, home.partition(), Optional.of(first), here, places));
         if (!isAllowed && target.equals(Optional.of(home.partition()))) {
             throw new StoreException(
                     StoreException.Code.OVERLOADED,

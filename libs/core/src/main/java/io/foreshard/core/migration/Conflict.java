@@ -1,0 +1,34 @@
+package io.foreshard.core.migration;
+
+/** What becomes of a request for an item that already has a migration. */
+public enum Conflict {
+    /** It is the request of that migration. */
+    REPEATED,
+    /** That migration comes first. */
+    IN_PROGRESS,
+    /** That migration cannot delete its copy. A reverse would have to replace the copy, and if it were aborted, it could not clean up either. */
+    BLOCKED,
+    /** The request is the reverse of a migration in its cooldown, and takes its place. */
+    REPLACES,
+    /** The request leads to a third partition. An old copy is not worth keeping a busy item in the wrong region. */
+    ENDS_COOLDOWN;
+
+    /** Returns whether the result of {@link #of} depends on the clean-up, so that the caller has to look for an obstacle. */
+    public static boolean dependsOnCleanUp(MigrationRecord existing, MigrationRecord wanted) {
+        return of(existing, wanted, true) == BLOCKED;
+    }
+
+    public static Conflict of(MigrationRecord existing, MigrationRecord wanted, boolean isCleanUpBlocked) {
+        if (existing.migrationId().equals(wanted.migrationId())) {
+            return REPEATED;
+        }
+        boolean isCooling = existing.state() == MigrationState.COOLDOWN;
+        if (isCleanUpBlocked && (isCooling || existing.state() == MigrationState.ABORTING)) {
+            return BLOCKED;
+        }
+        if (!isCooling || !wanted.sourceHome().partition().equals(existing.target())) {
+            return IN_PROGRESS;
+        }
+        return wanted.target().equals(existing.sourceHome().partition()) ? REPLACES : ENDS_COOLDOWN;
+    }
+}
