@@ -353,11 +353,11 @@ class PolicyCommandIT {
             assertEquals(1, status.code());
             for (String part : List.of("etcd", "partition us-1", "partition ap-1", "cache of ap-south")) {
                 assertTrue(status.out().contains("UNKNOWN  " + part), status.out());
-}
-Outcome check = run("check");
-assertEquals(1, check.code());
-assertTrue(check.out().contains("UNKNOWN etcd"), check.out());
-} finally {
+            }
+            Outcome check = run("check");
+            assertEquals(1, check.code());
+            assertTrue(check.out().contains("UNKNOWN etcd"), check.out());
+        } finally {
             silent.forEach(Server::resume);
         }
     }

@@ -141,18 +141,20 @@ class TableCommandsIT {
                     SOON,
                     () -> run("map", "get", "7:shop").out().startsWith("7:shop\teu-1"));
             assertEquals(0, executor.frozen());
-}
-assertThatASilentPartitionIsUnknown();
-}
+        }
+        assertThatASilentPartitionIsUnknown();
+    }
 
-private void assertThatASilentPartitionIsUnknown() {
-servers.us.pause();
-try {
-Outcome verified = run("tables", "verify", "43:shop");
-assertEquals(1, verified.code(), verified.out() + verified.err());
-assertTrue(verified.out().contains("UNKNOWN "), verified.out() + verified.err());
-} finally { servers.us.resume(); }
-}
+    private void assertThatASilentPartitionIsUnknown() {
+        servers.us.pause();
+        try {
+            Outcome verified = run("tables", "verify", "43:shop");
+            assertEquals(1, verified.code(), verified.out() + verified.err());
+            assertTrue(verified.out().contains("UNKNOWN "), verified.out() + verified.err());
+        } finally {
+            servers.us.resume();
+        }
+    }
 
     private static long count(PostgresServer server) {
         try (Connection connection = DriverManager.getConnection(server.jdbcUrl(), server.user(), server.password());

@@ -22,7 +22,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Turns Kafka's bytes into {@link Incoming} records. Bad data is a value here: an exception would stop the job for ever. */
-public final class RecordDeserialization<T extends SpecificRecord> implements KafkaRecordDeserializationSchema<Incoming<T>> {
+public final class RecordDeserialization<T extends SpecificRecord>
+        implements KafkaRecordDeserializationSchema<Incoming<T>> {
 
     private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(20);
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param rejectionOrNull null if the record is good
  * @param regionOrNull the region whose log it belongs to, if that is known
  */
-@SuppressWarnings("ArrayRecordComponent") public // passed through, never compared
+@SuppressWarnings("ArrayRecordComponent")
+public // passed through, never compared
 record Incoming<T>(
         Received<T> received,
         byte @Nullable [] bytesOrNull,

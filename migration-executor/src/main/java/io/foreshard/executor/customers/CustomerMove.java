@@ -1,6 +1,5 @@
 package io.foreshard.executor.customers;
 
-import io.foreshard.core.migration.MigrationState;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
@@ -9,6 +8,7 @@ import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.relocation.CustomerSteps;
 import io.foreshard.core.store.StoreException;
@@ -197,7 +197,8 @@ final class CustomerMove {
     }
 
     private boolean isCleanUpBlocked(MigrationRecord other) {
-        return other.state() == MigrationState.COOLDOWN && new CleanUpObstacles(homes.etcd()).get(other).isPresent();
+        return other.state() == MigrationState.COOLDOWN
+                && new CleanUpObstacles(homes.etcd()).get(other).isPresent();
     }
 
     private void waitOrFail(String obstacle) {

@@ -137,7 +137,7 @@ public final class ItemFollower {
     }
 
     /** Deleted and expired items do not count: nothing would ever move them. */
-private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
+    private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
         PartitionId target = moved.target();
         PartitionId present = customer.home().partition();
         if (customer.isBeingMoved()
@@ -146,7 +146,8 @@ private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) 
             return false;
         }
         try {
-            return HomeChoice.otherHomes(target, present, customer.values()).stream().noneMatch(partition -> homes.items().ownsAnyValue(partition, customer.id()));
+            return HomeChoice.otherHomes(target, present, customer.values()).stream()
+                    .noneMatch(partition -> homes.items().ownsAnyValue(partition, customer.id()));
         } catch (StoreException e) {
             failures.warn("a customer has not followed its items: {}", e.getMessage());
             return false;
@@ -155,6 +156,6 @@ private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) 
 
     private boolean startsAtHash(ItemId item) {
         ClientKey key = ClientKey.of(item);
-        return  !keyRules.map(key.database(), key.name().array()).local();
+        return !keyRules.map(key.database(), key.name().array()).local();
     }
 }

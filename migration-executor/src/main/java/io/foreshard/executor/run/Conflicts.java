@@ -1,9 +1,8 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.core.migration.Conflict;
 import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.core.migration.Conflict;
 import io.foreshard.core.migration.MigrationRecord;
-import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import java.util.Optional;
@@ -25,23 +24,27 @@ record Conflicts(
     private static final Logger LOG = LoggerFactory.getLogger(Conflicts.class);
 
     /** Does what {@link Conflict} decides for an existing record. */
-CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
-return Conflict.dependsOnCleanUp(existing.record(), wanted)
- ? plane.obstacles().read(existing.record()).thenCompose(obstacle -> resolve(existing, wanted, obstacle))
- : resolve(existing, wanted, Optional.empty());
-}
+    CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
+        return Conflict.dependsOnCleanUp(existing.record(), wanted)
+                ? plane.obstacles().read(existing.record()).thenCompose(obstacle -> resolve(existing, wanted, obstacle))
+                : resolve(existing, wanted, Optional.empty());
+    }
 
-private CompletableFuture<StartResult> resolve(StoredRecord existing, MigrationRecord wanted, Optional<String> obstacle) {
-return switch (Conflict.of(existing.record(), wanted, obstacle.isPresent())) {
-case REPEATED -> CompletableFuture.completedFuture(StartResult.REPEATED);
-case IN_PROGRESS -> CompletableFuture.completedFuture(StartResult.inProgress(existing));
-case BLOCKED -> CompletableFuture.completedFuture(StartResult.blocked(existing, obstacle.orElseThrow()));
-case REPLACES -> replace(existing, wanted);
-case ENDS_COOLDOWN -> endCooldown.apply(existing.record()).thenApply(ends -> ends ? StartResult.LATER : StartResult.inProgress(existing));
-};
-}
+    private CompletableFuture<StartResult> resolve(
+            StoredRecord existing, MigrationRecord wanted, Optional<String> obstacle) {
+        return switch (Conflict.of(existing.record(), wanted, obstacle.isPresent())) {
+            case REPEATED -> CompletableFuture.completedFuture(StartResult.REPEATED);
+            case IN_PROGRESS -> CompletableFuture.completedFuture(StartResult.inProgress(existing));
+            case BLOCKED -> CompletableFuture.completedFuture(StartResult.blocked(existing, obstacle.orElseThrow()));
+            case REPLACES -> replace(existing, wanted);
+            case ENDS_COOLDOWN ->
+                endCooldown
+                        .apply(existing.record())
+                        .thenApply(ends -> ends ? StartResult.LATER : StartResult.inProgress(existing));
+        };
+    }
 
-private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
+    private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
         // Its end is published first: once the record is gone nobody would do it.
         return observer.onReplaced(existing, wanted.migrationId())
                 .thenCompose(published -> plane.records().removeCooling(existing))

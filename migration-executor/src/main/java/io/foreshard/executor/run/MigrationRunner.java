@@ -1,6 +1,5 @@
 package io.foreshard.executor.run;
 
-import io.foreshard.core.policy.PolicyCompliance;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.controlplane.client.SessionLease;
@@ -17,6 +16,7 @@ import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
+import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.VisibleText;

@@ -1,6 +1,5 @@
 package io.foreshard.executor.intake;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -19,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class IncomingRequestTest {
 
@@ -63,13 +63,16 @@ class IncomingRequestTest {
     }
 
     @ParameterizedTest
-@EnumSource(Trigger.class)
-void everyTriggerCanBeRequested(Trigger trigger) {
-assertEquals(trigger, MoveRequests.triggerOf(requests.of(trigger, CART, HOME, TARGET, "").build()));
-}
+    @EnumSource(Trigger.class)
+    void everyTriggerCanBeRequested(Trigger trigger) {
+        assertEquals(
+                trigger,
+                MoveRequests.triggerOf(
+                        requests.of(trigger, CART, HOME, TARGET, "").build()));
+    }
 
-@Test
-void anIdGivesNoPermission() {
+    @Test
+    void anIdGivesNoPermission() {
         IncomingRequest incoming = received(requests.of(Trigger.SCORE, CART, HOME, TARGET, "")
                 .setId("evacuation-1")
                 .build());

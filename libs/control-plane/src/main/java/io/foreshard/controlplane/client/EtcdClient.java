@@ -135,7 +135,8 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /** One transaction; never repeated by this client, whatever comes of it. */
-    public CompletableFuture<TxnResponse> transact(String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
+    public CompletableFuture<TxnResponse> transact(
+            String what, List<Cmp> compares, List<Op> changes, List<Op> otherwise) {
         return call(what, true, transaction(compares, changes, otherwise));
     }
 

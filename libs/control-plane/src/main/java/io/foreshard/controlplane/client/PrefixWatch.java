@@ -87,7 +87,8 @@ public final class PrefixWatch implements AutoCloseable {
      *
      * @param silence a watch that has reported nothing for between half of this time and twice this time is taken to have stopped
      */
-    public static PrefixWatch from(EtcdClient client, String prefix, long revision, Duration silence, Follower follower) {
+    public static PrefixWatch from(
+            EtcdClient client, String prefix, long revision, Duration silence, Follower follower) {
         PrefixWatch watch = new PrefixWatch(client, prefix, silence, true, follower);
         synchronized (watch) {
             watch.watch(++watch.generation, revision);

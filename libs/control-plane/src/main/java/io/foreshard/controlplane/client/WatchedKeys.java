@@ -42,7 +42,8 @@ public final class WatchedKeys<T> implements AutoCloseable {
     public record Snapshot<T>(Map<String, T> values, long revision, boolean inDoubt) {}
 
     /** @param listener gets every change; must not block */
-    public WatchedKeys(EtcdClient client, String prefix, Function<KeyValue, T> decoder, Consumer<Snapshot<T>> listener) {
+    public WatchedKeys(
+            EtcdClient client, String prefix, Function<KeyValue, T> decoder, Consumer<Snapshot<T>> listener) {
         this(prefix, decoder, listener, follower -> PrefixWatch.listing(client, prefix, RELIST_EVERY, follower));
     }
 

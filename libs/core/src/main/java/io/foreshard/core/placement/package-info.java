@@ -12,4 +12,3 @@
 package io.foreshard.core.placement;
 
 import org.jspecify.annotations.NullMarked;
-

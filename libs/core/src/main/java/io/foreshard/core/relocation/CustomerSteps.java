@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Decides the steps of a requested move of a whole customer: its items move, the customer is handed over, and the items that were created meanwhile follow.

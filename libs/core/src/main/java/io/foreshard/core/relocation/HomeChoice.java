@@ -1,10 +1,10 @@
 package io.foreshard.core.relocation;
 
-import java.util.List;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +45,8 @@ public final class HomeChoice {
      * @param entries the homes of the customer's items that the shard map names
      * @param startsAtHash whether the key rules create such a customer at its hash
      */
-    public static boolean mayFollow(ItemId moved, PartitionId target, PartitionId present, Map<ItemId, Home> entries, boolean startsAtHash) {
+    public static boolean mayFollow(
+            ItemId moved, PartitionId target, PartitionId present, Map<ItemId, Home> entries, boolean startsAtHash) {
         Home arrived = entries.get(moved);
         boolean isSession = startsAtHash && entries.size() == 1;
         return !present.equals(target) && arrived != null && arrived.partition().equals(target) && !isSession;
@@ -65,7 +66,10 @@ public final class HomeChoice {
      *
      * @param first the target that the earliest sign-up has recorded, if that is known
      */
-    public static PartitionId ofSignUp(ItemId rows, PartitionId present, Optional<PartitionId> first, Region here, Targets targets) {
-        return first.filter(partition -> targets.accepts(partition, rows)).or(() -> targets.nearest(rows, here)).orElse(present);
+    public static PartitionId ofSignUp(
+            ItemId rows, PartitionId present, Optional<PartitionId> first, Region here, Targets targets) {
+        return first.filter(partition -> targets.accepts(partition, rows))
+                .or(() -> targets.nearest(rows, here))
+                .orElse(present);
     }
 }

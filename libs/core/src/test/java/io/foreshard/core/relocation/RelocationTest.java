@@ -235,8 +235,8 @@ class RelocationTest {
         Map<ItemId, Home> entries = Map.of(CART, new Home(EU_1, 5), new ItemId("anna", "wishes"), new Home(UK_1, 4));
 
         assertTrue(HomeChoice.mayFollow(CART, EU_1, US_1, entries, true));
-assertEquals(List.of(US_1, UK_1), HomeChoice.otherHomes(EU_1, US_1, entries));
-assertFalse(HomeChoice.mayFollow(CART, EU_2, US_1, entries, false), "the item has moved on");
-assertFalse(HomeChoice.mayFollow(CART, EU_1, US_1, Map.of(CART, new Home(EU_1, 5)), true), "a session");
-}
+        assertEquals(List.of(US_1, UK_1), HomeChoice.otherHomes(EU_1, US_1, entries));
+        assertFalse(HomeChoice.mayFollow(CART, EU_2, US_1, entries, false), "the item has moved on");
+        assertFalse(HomeChoice.mayFollow(CART, EU_1, US_1, Map.of(CART, new Home(EU_1, 5)), true), "a session");
+    }
 }

@@ -25,7 +25,8 @@ public final class TopicTail {
      * @param since earlier records are skipped
      * @param onGap is called first if later ones are skipped too, because there are too many
      */
-    public void readNew(TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
+    public void readNew(
+            TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         List<TopicPartition> partitions = reading.partitions();
         Offsets.Range unread =
                 reading.offsetsAt(partitions, since).notBefore(next).until(reading.ends(partitions));

@@ -7,4 +7,3 @@
 package io.foreshard.workflows.erasure;
 
 import org.jspecify.annotations.NullMarked;
-

@@ -1,6 +1,5 @@
 package io.foreshard.workflows.homes;
 
-import io.foreshard.core.relocation.HomeChoice;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -14,6 +13,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;

@@ -7,4 +7,3 @@
 package io.foreshard.workflows.policies;
 
 import org.jspecify.annotations.NullMarked;
-

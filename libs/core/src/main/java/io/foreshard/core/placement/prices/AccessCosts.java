@@ -6,7 +6,8 @@ package io.foreshard.core.placement.prices;
  * @param moveMillis event time from the decision to move until the move has happened
  * @param unitMillis how long a client waits for one unit
  */
-@SuppressWarnings("ArrayRecordComponent") public // never compared
+@SuppressWarnings("ArrayRecordComponent")
+public // never compared
 record AccessCosts(double[][] accesses, double move, long moveMillis, double unitMillis) {
 
     public static AccessCosts of(RegionTable regions, RegionPrices prices, long moveMillis) {
