@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,7 +143,27 @@ class TableCommandsIT {
                     () -> run("map", "get", "7:shop").out().startsWith("7:shop\teu-1"));
             assertEquals(0, executor.frozen());
         }
+        assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();
+    }
+
+    private void assertThatAnInstallationOutlastsATransaction() throws Exception {
+        try (Connection application =
+                        DriverManager.getConnection(servers.us.jdbcUrl(), servers.us.user(), servers.us.password());
+                Statement statement = application.createStatement()) {
+            application.setAutoCommit(false);
+            statement.execute("SELECT FROM orders LIMIT 1");
+            CompletableFuture<Outcome> installing =
+                    CompletableFuture.supplyAsync(() -> run("tables", "install", "shop"));
+            // An attempt ends within five seconds of its first wait for the table.
+            statement.setQueryTimeout(120);
+            statement.execute(
+                    "DO $$ BEGIN WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND relation = 'orders'::regclass)"
+                            + " LOOP PERFORM pg_sleep(0.05); END LOOP; PERFORM pg_sleep(6); END $$");
+            application.commit();
+            Outcome installed = installing.get();
+            assertEquals(0, installed.code(), installed.out() + installed.err());
+        }
     }
 
     private void assertThatASilentPartitionIsUnknown() {

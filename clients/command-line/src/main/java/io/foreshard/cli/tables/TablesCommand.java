@@ -8,7 +8,10 @@ import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.tables.TableGroupInstallation;
+import io.foreshard.runtime.Backoff;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +31,11 @@ import picocli.CommandLine.Option;
             TablesCommand.Remove.class
         })
 public final class TablesCommand extends CommandGroup {
+
+    private static final int INSTALL_ATTEMPTS = 4;
+
+    /** The application's statements wait behind an attempt, and catch up in this time. */
+    private static final Duration INSTALL_PAUSE = Duration.ofSeconds(3);
 
     @Command(
             name = "check",
@@ -97,7 +105,7 @@ public final class TablesCommand extends CommandGroup {
                 if (dryRun) {
                     out().println("-- partition " + id + "\n" + installation.script(home));
                 } else {
-                    installation.install(home);
+                    install(installation, home);
                     out().println("ok      " + id + ": installed");
                 }
             });
@@ -136,6 +144,19 @@ public final class TablesCommand extends CommandGroup {
                 }
             });
             return 0;
+        }
+    }
+
+    /** A second run of the command would lock the partitions again that are done, and need all of them to be free. So a busy one is tried again here. */
+    private static void install(TableGroupInstallation installation, Optional<PartitionId> home) {
+        try {
+            boolean unused = new BusyRetry(INSTALL_ATTEMPTS, Backoff.constant(INSTALL_PAUSE)).get(() -> {
+                installation.install(home);
+                return true;
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted; run the command again", e);
         }
     }
 }

@@ -16,8 +16,10 @@ import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.ItemErasure.Erased;
 import io.foreshard.partitions.RowErasure;
+import io.foreshard.runtime.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +37,7 @@ public final class CustomerErasure {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** A store gives up after a second if a transaction of the application or the copy of a move is in the way. */
-    private static final int MAX_ATTEMPTS = 10;
+    private static final BusyRetry RETRY = new BusyRetry(10, Backoff.doubling(POLL, Duration.ofMillis(700)));
 
     private final ErasurePlan plan;
     private final Scope scope;
@@ -127,14 +129,14 @@ public final class CustomerErasure {
             for (AsyncPartitionStore store : stores.values()) {
                 items.put(
                         store.id(),
-                        repeated(() -> store.itemErasure().eraseItems(scope.customerId(), closure.closed())));
+                        RETRY.get(() -> store.itemErasure().eraseItems(scope.customerId(), closure.closed())));
             }
         }
         Map<String, Map<PartitionId, Long>> rows = new TreeMap<>();
         for (var group : tables.entrySet()) {
             Map<PartitionId, Long> counts = new TreeMap<>();
             for (var one : group.getValue().entrySet()) {
-                counts.put(one.getKey(), repeated(() -> one.getValue().eraseRows(group.getKey(), closure.epoch())));
+                counts.put(one.getKey(), RETRY.get(() -> one.getValue().eraseRows(group.getKey(), closure.epoch())));
             }
             rows.put(group.getKey().itemId(), counts);
         }
@@ -208,25 +210,12 @@ public final class CustomerErasure {
     }
 
     private void require(PartitionId partition, Supplier<Boolean> step) throws InterruptedException {
-        if (!repeated(step)) {
+        if (!RETRY.get(step)) {
             throw new StoreException(
                     StoreException.Code.BROKEN,
                     "partition " + partition + " knows the customer at an epoch above " + closure.epoch()
                             + ": another erasure is running, or etcd was restored and needs foreshard map restore",
                     null);
-        }
-    }
-
-    private static <T> T repeated(Supplier<T> step) throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return step.get();
-            } catch (StoreException e) {
-                if (e.code() != StoreException.Code.OVERLOADED || attempt == MAX_ATTEMPTS) {
-                    throw e;
-                }
-                Thread.sleep(POLL.toMillis() * attempt);
-            }
         }
     }
 }
