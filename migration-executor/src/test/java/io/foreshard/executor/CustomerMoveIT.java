@@ -187,6 +187,23 @@ class CustomerMoveIT {
     }
 
     @Test
+    void anInventedCustomerGetsAnEntryOnlyFromAnOperator() {
+        ItemId invented = new ItemId(customerIn(EU, "invented"), "*");
+
+        String id = client.send(
+                client.request(invented, US).setTrigger(RequestTrigger.RUN).build());
+
+        assertEquals(US, awaitEnd(id, MigrationState.ABORTED));
+        assertEquals(Optional.empty(), client.map().customer(invented.customerId()));
+
+        ItemId expected = new ItemId(customerIn(EU, "expected"), "*");
+        String placing = client.send(
+                client.request(expected, US).setTrigger(RequestTrigger.OPERATOR).build());
+        assertEquals(US, awaitEnd(placing, MigrationState.DONE));
+        assertAllIn(US, put(expected.customerId(), "later"));
+    }
+
+    @Test
     void aDrainMovesOnlyWhatIsInItsSource() {
         String customer = customerIn(EU, "drained");
         List<ItemId> items = put(customer, "stays", "leaves");

@@ -148,7 +148,12 @@ final class CustomerMove {
             return;
         }
         Home home = homes.map().homeOfCustomer(move.customerId());
-        Map<ItemId, Home> left = steps.itemsLeft(items());
+        Map<ItemId, Home> all = items();
+        if (steps.isPointless(all.keySet())) {
+            end(reporter.customerHasNoData(move));
+            return;
+        }
+        Map<ItemId, Home> left = steps.itemsLeft(all);
         Set<ItemId> first = firstItems == null ? Set.copyOf(left.keySet()) : firstItems;
         firstItems = first;
         CustomerSteps.Step step = steps.next(home.partition(), left, first);

@@ -147,10 +147,18 @@ public final class MigrationReporter implements MigrationObserver {
 
     /** Reports that the move of a customer has ended early; what has moved stays at the target. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> customerStopped(Move move, String why) {
+        return customerAborted(move, INCOMPLETE, why);
+    }
+
+    public CompletableFuture<Void> customerHasNoData(Move move) {
+        return customerAborted(move, Cause.NOTHING_TO_MOVE.name(), "the customer has no data");
+    }
+
+    private CompletableFuture<Void> customerAborted(Move move, String cause, String why) {
         logCustomer(move, "stopped, because " + why);
         return send(events.ofCustomer(move, io.foreshard.schemas.MigrationState.ABORTED, clock.instant())
                 .setFromState(MigrationState.REGISTERED.name())
-                .setCause(INCOMPLETE)
+                .setCause(cause)
                 .setDetail(why)
                 .build());
     }

@@ -54,6 +54,11 @@ public record CustomerSteps(
         return handoverIsDue ? new HandOver() : new Done();
     }
 
+    /** Returns whether the move would only leave an entry in the map, as for an id that a scanner has invented. An operator may place a customer before its first write. */
+    public boolean isPointless(Set<ItemId> all) {
+        return all.isEmpty() && trigger.followsDemand();
+    }
+
     /** Returns those that still have to move. Items stay behind if a policy of their own keeps them, and rows if the target's region cannot hold them. */
     public Map<ItemId, Home> itemsLeft(Map<ItemId, Home> all) {
         Map<ItemId, Home> left = new LinkedHashMap<>(all);
