@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
@@ -72,18 +73,31 @@ final class Ledger {
             book.cameFrom(origin.get());
             item.moved(record.value() instanceof MigrationEvent event && item.waitsFor(event.getMigrationId()));
         }
+        boolean corrected = item.wasImposed() && hasMovedWithItsCustomer(item, record);
+        if (corrected) {
+            item.moved(true);
+        }
         if (record.value() instanceof AccessRun run) {
             book.observe(Observations.of(run), prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
         }
-        if (!entries.isEmpty() || origin.isPresent() || Long.highestOneBit(book.accesses()) > before) {
+        if (!entries.isEmpty() || origin.isPresent() || corrected || Long.highestOneBit(book.accesses()) > before) {
             Stay open = book.open(prices, now);
             entries.add(entry(item, open)
-                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses()
-                            + (open.moved() ? ":moved" : ""))
+                    .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses() + (open.moved() ? ":moved" : "")
+                            + (corrected ? ":planned" : ""))
                     .setKind(LedgerKind.OPEN_STAY)
                     .build());
         }
         return entries;
+    }
+
+    /** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
+    private static boolean hasMovedWithItsCustomer(PlannedItem item, PlannerRecord record) {
+        return record.value() instanceof MigrationEvent event
+                && event.getState() == MigrationState.COMMITTED
+                && event.getEpoch() == item.placement().home().epoch()
+                && event.getMigrationId().startsWith(event.getGroup() + "/")
+                && Trigger.named(event.getTrigger()).followsDemand();
     }
 
     /**

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The planner tells why an item stays, for each cause that there is. It reports stays that go on, and forgets a customer that is erased. */
 class QueriesHarnessTest {
@@ -289,6 +291,23 @@ class QueriesHarnessTest {
             harness.give(outcome(asking.requests().get(0), MigrationState.COMMITTED, VISIT));
 
             assertTrue(openStaysInAmerica(harness).get(0).getImposed());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUN, false", "OPERATOR, true"})
+    void anItemThatMovesWithItsCustomerIsBookedByWhoHasAskedForThat(String trigger, boolean imposed) throws Exception {
+        try (PlacementHarness asking = visit(usedAtHome(DEFAULTS, DOC), DOC);
+                PlacementHarness harness = usedAtHome(DEFAULTS, DOC)) {
+            MigrationEvent commit = (MigrationEvent) outcome(asking.requests().get(0), MigrationState.COMMITTED, VISIT)
+                    .value();
+            harness.give(PlannerRecord.of(MigrationEvent.newBuilder(commit)
+                    .setMigrationId("whole/1")
+                    .setGroup("whole")
+                    .setTrigger(trigger)
+                    .build()));
+
+            assertEquals(imposed, openStaysInAmerica(harness).get(0).getImposed());
         }
     }
 
