@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ public final class ReliableProducer implements AutoCloseable {
         @Nullable Producer<byte[], byte[]> client = first;
         while (client == null || !hasAnnounced(client, outage)) {
             if (client != null) {
-                client.close(Duration.ZERO);
+                discard(client);
             }
             try {
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
@@ -101,7 +102,16 @@ public final class ReliableProducer implements AutoCloseable {
             LOG.info("Kafka takes records");
         }
         if (!open.complete(client)) {
+            discard(client);
+        }
+    }
+
+    /** Kafka's client throws if {@link #close} has interrupted this thread. It is closed nevertheless, and the thread stays interrupted. */
+    private static void discard(Producer<byte[], byte[]> client) {
+        try {
             client.close(Duration.ZERO);
+        } catch (InterruptException e) {
+            LOG.debug("closed before Kafka had answered", e);
         }
     }
 
