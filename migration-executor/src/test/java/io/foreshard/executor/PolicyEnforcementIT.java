@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.ListeningAddress;
+import io.foreshard.controlplane.controls.PolicyReceipts;
+import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.DefaultRule;
@@ -25,7 +29,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -182,6 +188,38 @@ class PolicyEnforcementIT {
                     client.get(item).orElseThrow());
             assertEquals(1, owners(item), () -> "owners of " + item);
         }
+    }
+
+    @Test
+    @Order(3)
+    void what_a_late_sidecar_has_created_moves_when_it_has_caught_up() {
+        ItemId created = Stream.iterate(0, number -> number + 1)
+                .map(number -> new ItemId("it-" + number, "visits"))
+                .filter(item -> client.home(item).partition().equals(US))
+                .findFirst()
+                .orElseThrow();
+        try (SessionLease lease = new SessionLease(client.etcd(), SOON, Duration.ZERO).start()) {
+            signAsSidecar(lease);
+            assertEquals(
+                    3,
+                    run("policy", "set", "italy", "--customers", "it-*", "--regions", "eu-west", "--timeout", "5")
+                            .code());
+            awaitLines("policy italy: all 0 items", 1);
+            client.put(created, "by the old policies");
+
+            signAsSidecar(lease);
+
+            TestClient.await(
+                    "its move", SOON, () -> client.home(created).partition().equals(EU));
+        }
+    }
+
+    private void signAsSidecar(SessionLease lease) {
+        var sidecar =
+                new PolicyReceipts.Signer("us-east-7", new ListeningAddress("web-1", "127.0.0.1", servers.ap.port()));
+        long revision = new PolicyRegister(client.etcd()).revision();
+        assertTrue(new PolicyReceipts(client.etcd())
+                .sign(new PolicyReceipts.Receipt(sidecar, lease.id().orElseThrow(), revision, Set.of())));
     }
 
     private void awaitAllAt(PartitionId home) {

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * While this executor is elected, looks through all stores for items that a policy forbids where they are, and has them migrated: after each change of the
- * policies, when it was elected, and now and then. What it knows is in the stores, so another executor can continue at any time. For one thread; blocks.
+ * policies, when a late sidecar has caught up, when it was elected, and now and then. What it knows is in the stores,
+ * so another executor can continue at any time. For one thread; blocks.
  */
 public final class PolicyEnforcer {
 
@@ -57,6 +58,7 @@ public final class PolicyEnforcer {
     private final ExecutorMetrics metrics;
     private final Leadership election;
     private final Ticker ticker;
+    private final LateSidecars lateSidecars;
     private final ViolationLog log = new ViolationLog();
     private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
     private @Nullable Set<OperatorPolicy> enforced;
@@ -93,6 +95,7 @@ public final class PolicyEnforcer {
         this.metrics = metrics;
         this.election = election;
         this.ticker = ticker;
+        this.lateSidecars = new LateSidecars(etcd);
     }
 
     /** Returns the task that looks for violations and has them migrated. */
@@ -106,6 +109,10 @@ public final class PolicyEnforcer {
 
     private void runRound() throws InterruptedException {
         Optional<Set<OperatorPolicy>> inForce = policies.all().get();
+        boolean restricts = inForce.orElse(Set.of()).stream().anyMatch(OperatorPolicy::restricts);
+        if (restricts && lateSidecars.haveCaughtUp()) {
+            dueAtNanos = ticker.nanos();
+        }
         if (inForce.isPresent() && isDue(inForce.get())) {
             enforce(inForce.get());
         }
