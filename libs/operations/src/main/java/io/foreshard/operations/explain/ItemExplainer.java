@@ -203,7 +203,7 @@ final class ItemExplainer {
         }
         return policy.flatMap(one -> stay(one, facts.located().home().partition()))
                 .or(() -> stopped)
-                .or(() -> standing.map(this::stay))
+                .or(() -> standing.map(known -> stay(facts.item(), known)))
                 .or(() -> Optional.of(stayWithoutStanding(facts.item())));
     }
 
@@ -223,7 +223,13 @@ final class ItemExplainer {
                 : stay("PAUSED", "an operator has paused its moves", "That lasts until they are resumed.");
     }
 
-    private Stay stay(ItemStanding standing) {
+    /** An item that no other region asks for by its name still moves if they ask for its customer. */
+    private Stay stay(ItemId item, ItemStanding standing) {
+        if (standing.getCause().equals("NO_DEMAND")
+                && !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                && reports.standingOf(ItemId.WHOLE_CUSTOMER).isPresent()) {
+            return withCustomer(item);
+        }
         boolean isAboutToMove = Set.of("DUE", "MOVING", "PROBATION").contains(standing.getCause());
         String wanted = standing.getWantedRegion();
         String stays =
@@ -240,10 +246,7 @@ final class ItemExplainer {
             return new Stay("UNKNOWN", "Only the planner can say why it does not move, and it has not answered.", null);
         }
         if (reports.standingOf(ItemId.WHOLE_CUSTOMER).isPresent()) {
-            return new Stay(
-                    "WITH_CUSTOMER",
-                    "It moves with its customer: the access logs name no items, so see " + item.customerId() + ":*.",
-                    null);
+            return withCustomer(item);
         }
         boolean unused =
                 reports.hasAnalyzer() && reports.demandOf(item.itemId()).isEmpty();
@@ -251,6 +254,13 @@ final class ItemExplainer {
                 "NO_DEMAND",
                 unused ? "no access to it is known" : "the planner knows no access from another region",
                 "That changes when accesses come from another region.");
+    }
+
+    private static Stay withCustomer(ItemId item) {
+        return new Stay(
+                "WITH_CUSTOMER",
+                "It moves with its customer: the access logs name no items, so see " + item.customerId() + ":*.",
+                null);
     }
 
     private static Stay stay(String code, String reason, String outlook) {

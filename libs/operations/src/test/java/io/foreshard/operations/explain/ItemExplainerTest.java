@@ -142,6 +142,20 @@ class ItemExplainerTest {
     }
 
     @Test
+    void anItemWithoutDemandOfItsOwnMovesWithItsCustomer() {
+        plannerReports("cart", "NO_DEMAND", null);
+        ItemStanding own = Objects.requireNonNull(reports.get(ReportingJob.PLANNER))
+                .getPlacements()
+                .get(0);
+        ItemStanding whole = ItemStanding.newBuilder(own).setItemId("*").build();
+        reports.put(
+                ReportingJob.PLANNER,
+                report(ReportingJob.PLANNER).setPlacements(List.of(own, whole)).build());
+
+        assertEquals("WITH_CUSTOMER", stay().code());
+    }
+
+    @Test
     void anItemThatIsBeingMovedStaysOnlyIfItIsHeld() {
         plannerReports("cart", "MOVING", null);
         MigrationRecord copying = Samples.record("ann", MigrationState.REGISTERED, Verdict.CONFIDENT, NOW);

@@ -86,7 +86,7 @@ public enum Rule {
         long patience = patience(false, movePrice);
         String follow = patience == 1 ? "follow the first access" : "follow after " + patience + " accesses in a row";
         return switch (foresight) {
-            case NONE -> atHome < away ? follow + ", return after the first" : follow;
+            case NONE -> atHome < away ? follow + ", or after the first from the region that uses it most" : follow;
             case BY_HABIT -> follow + ", or a daily or weekly habit ahead of it";
             case WHEN_SURE -> "move ahead when the forecast is sure, otherwise " + follow;
             case BY_PLAN -> "move ahead by the forecast, otherwise " + follow;
