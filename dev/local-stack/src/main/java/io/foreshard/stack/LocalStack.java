@@ -145,11 +145,15 @@ public final class LocalStack implements AutoCloseable {
 
     /** Restarts an executor or a sidecar and returns when {@code /ready} answers. */
     public void restartUntilReady(String name) throws InterruptedException {
+        restartUntilReady(name, READY_TIMEOUT);
+    }
+
+    public void restartUntilReady(String name, Duration timeout) throws InterruptedException {
         restart(name);
         ComponentRecord service = component(name).describe();
         int port = service.ports().getOrDefault("metrics", service.port());
-        HealthChecks.http(port, "/ready").poll(READY_TIMEOUT).ifPresent(failure -> {
-            throw new StackException(name + " was not ready within " + READY_TIMEOUT.toSeconds() + " s");
+        HealthChecks.http(port, "/ready").poll(timeout).ifPresent(failure -> {
+            throw new StackException(name + " was not ready within " + timeout.toSeconds() + " s");
         });
     }
 

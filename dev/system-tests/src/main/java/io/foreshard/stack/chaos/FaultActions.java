@@ -22,6 +22,9 @@ import redis.clients.jedis.Jedis;
 /** What each kind of fault does to a running stack, and how it is undone: all calls return when it is. Thread-safe. */
 final class FaultActions {
 
+    /** Another fault may kill Kafka meanwhile, and an executor is not ready until Kafka has started again. */
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
+
     private static final int RESTARTS = 3;
     private static final double SLOW_MILLIS = 400;
 
@@ -121,7 +124,7 @@ final class FaultActions {
     /** As {@code docs/upgrade.md} says. */
     private void restartServices() throws InterruptedException {
         for (String service : stack.services()) {
-            hold(service, () -> stack.restartUntilReady(service));
+            hold(service, () -> stack.restartUntilReady(service, READY_TIMEOUT));
         }
     }
 
