@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** TLS with certificates that the JDK's own keytool makes. */
 class TlsIT {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir
     static Path keys;
@@ -215,11 +215,12 @@ class TlsIT {
                 RegionalOverTls trusting = new RegionalOverTls(port, folder.resolve("server.pem"));
                 RegionalOverTls doubting = new RegionalOverTls(port, others)) {
             Key key = new Key("c:x".getBytes(US_ASCII));
-            SidecarWorld.await(
-                    "a marker", SOON, () -> trusting.read(key).token().length() > 0);
-            Bytes token = trusting.read(key).token();
-            trusting.cache.fill(copy(key), token);
-            SidecarWorld.await("the copy", SOON, () -> trusting.read(key).copy() != null);
+            // As in a sidecar, each miss leads to a fill, which is dropped while its connection is not there yet.
+            SidecarWorld.await("the copy", SOON, () -> {
+                RegionalCache.Found found = trusting.read(key);
+                trusting.cache.fill(copy(key), found.token());
+                return found.copy() != null;
+            });
             assertFalse(doubting.read(key).isKnown());
             try (RawConnection plain = new RawConnection(redis.port())) {
                 assertEquals(":1\r\n", plain.call("EXISTS", "fsc:c:x"));

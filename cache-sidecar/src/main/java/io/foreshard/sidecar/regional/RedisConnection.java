@@ -12,6 +12,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pipelined connection to the region's Redis. If it breaks, or nothing arrives within the timeout, every pending command fails and
- * it is closed for good. Belongs to its event loop.
+ * it is closed for good. Connecting may take longer: the commands that wait for it fail after the same timeout, but the attempt continues. Belongs to its
+ * event loop.
  */
 final class RedisConnection extends ChannelInboundHandlerAdapter implements RedisReplies.Receiver {
 
@@ -36,10 +38,12 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     private final EventLoop loop;
     private final Queue<Command> pending = new ArrayDeque<>();
+    private final Queue<Command> awaitingGreeting = new ArrayDeque<>();
     private final RedisReplies replies = new RedisReplies(this);
     private @Nullable Channel channel;
     private @Nullable Future<?> keepAlive; // firewalls forget idle connections silently
     private boolean watched;
+    private boolean greeted;
     private boolean closed;
     private long receivedAtNanos = System.nanoTime();
 
@@ -58,10 +62,14 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
             greet(words("SELECT", Integer.toString(cache.database())));
         }
         greet(words("CLIENT", "SETNAME", "foreshard-sidecar"));
-        var unused = send(words("INFO", "cluster")).thenAccept(info -> {
-            if (info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
+        var unused = sendAhead(words("INFO", "cluster")).whenComplete((info, refused) -> {
+            if (refused == null
+                    && info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
                 close("it runs in cluster mode; expected a single server");
             }
+            greeted = true;
+            takeAll(awaitingGreeting).forEach(this::send);
+            flush();
         });
     }
 
@@ -70,10 +78,17 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
     }
 
     private void greet(List<byte[]> words) {
-        var unused = send(words).exceptionally(failure -> {
+        var unused = sendAhead(words).exceptionally(failure -> {
             close(String.valueOf(failure.getMessage()));
             return List.of();
         });
+    }
+
+    private CompletableFuture<List<byte[]>> sendAhead(List<byte[]> words) {
+        CompletableFuture<List<byte[]>> answer = new CompletableFuture<>();
+        transmit(new Words(words, answer));
+        flush();
+        return answer;
     }
 
     boolean isClosed() {
@@ -92,8 +107,24 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
     void send(Command command) {
         if (closed) {
             command.end("connection closed");
-            return;
+        } else if (greeted) {
+            transmit(command);
+        } else {
+            awaitGreeting(command);
         }
+    }
+
+    private void awaitGreeting(Command command) {
+        if (awaitingGreeting.isEmpty()) {
+            var unused = loop.schedule(
+                    () -> fail(awaitingGreeting, noAnswerWithin(RegionalRedis.TIMEOUT)),
+                    TIMEOUT_NANOS,
+                    TimeUnit.NANOSECONDS);
+        }
+        awaitingGreeting.add(command);
+    }
+
+    private void transmit(Command command) {
         if (pending.isEmpty()) {
             receivedAtNanos = System.nanoTime();
         }
@@ -105,7 +136,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         }
     }
 
-    /** What is sent before the connection is there follows the greeting. */
+    /** The greeting is sent before the channel is there, and written when it becomes active. */
     private void write(Command command) {
         Channel to = channel;
         if (to != null) {
@@ -123,14 +154,19 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     /** One timer, however many commands there are. */
     private void watch() {
-        long left = receivedAtNanos + TIMEOUT_NANOS - System.nanoTime();
+        Duration timeout = greeted ? RegionalRedis.TIMEOUT : RegionalRedis.CONNECT_TIMEOUT;
+        long left = receivedAtNanos + timeout.toNanos() - System.nanoTime();
         if (closed || pending.isEmpty()) {
             watched = false;
         } else if (left > 0) {
-            var unused = loop.schedule(this::watch, left, TimeUnit.NANOSECONDS);
+            var unused = loop.schedule(this::watch, Math.min(left, TIMEOUT_NANOS), TimeUnit.NANOSECONDS);
         } else {
-            close("no answer within " + RegionalRedis.TIMEOUT.toMillis() + " ms");
+            close(noAnswerWithin(timeout));
         }
+    }
+
+    private static String noAnswerWithin(Duration timeout) {
+        return "no answer within " + timeout.toMillis() + " ms";
     }
 
     @Override
@@ -193,9 +229,19 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         if (channel != null) {
             var unused = channel.close();
         }
-        List<Command> unanswered = new ArrayList<>(pending);
-        pending.clear();
-        unanswered.forEach(command -> command.end(reason));
+        fail(awaitingGreeting, reason);
+        fail(pending, reason);
+    }
+
+    private static void fail(Queue<Command> commands, String reason) {
+        takeAll(commands).forEach(command -> command.end(reason));
+    }
+
+    /** The end of a command may send another one, so a queue is emptied before its commands are called. */
+    private static List<Command> takeAll(Queue<Command> commands) {
+        List<Command> all = List.copyOf(commands);
+        commands.clear();
+        return all;
     }
 
     @Override

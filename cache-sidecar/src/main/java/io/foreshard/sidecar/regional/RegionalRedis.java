@@ -38,8 +38,11 @@ final class RegionalRedis implements AutoCloseable {
     /** What stands before the key of an item. */
     static final String PREFIX = CachedCopies.PREFIX;
 
-    /** For connecting and for each reply. A cache that takes longer is no gain. */
+    /** No command waits longer for its reply, because a slower cache is no gain. */
     static final Duration TIMEOUT = Duration.ofMillis(250);
+
+    /** Looking up the address and a TLS handshake can take much longer than a reply, especially in a process that is short of CPU time. */
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(US_ASCII);
     private static final int RECEIVE_BYTES = 128 << 10;
@@ -117,13 +120,13 @@ final class RegionalRedis implements AutoCloseable {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVE_BYTES))
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TIMEOUT.toMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (tls != null) {
                             SslHandler handler = tls.newHandler(channel.alloc(), endpoint.host(), endpoint.port());
-                            handler.setHandshakeTimeoutMillis(TIMEOUT.toMillis());
+                            handler.setHandshakeTimeoutMillis(CONNECT_TIMEOUT.toMillis());
                             channel.pipeline().addLast(handler);
                         }
                         channel.pipeline().addLast(connection);

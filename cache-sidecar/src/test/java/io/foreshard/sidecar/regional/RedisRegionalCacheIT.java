@@ -16,6 +16,7 @@ import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.servers.Await;
+import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -26,6 +27,7 @@ import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -61,8 +63,12 @@ class RedisRegionalCacheIT {
     private RedisClient redis = RedisClient.create("127.0.0.1", server.port());
 
     private RedisRegionalCache cache() {
+        return cacheAt(server.port());
+    }
+
+    private RedisRegionalCache cacheAt(int port) {
         return new RedisRegionalCache(
-                settings(Map.of("caches.eu-west.port", server.port())),
+                settings(Map.of("caches.eu-west.port", port)),
                 Watermarks.none(),
                 registry,
                 loops,
@@ -158,6 +164,18 @@ class RedisRegionalCacheIT {
                 .keptUntil(now + 60_000);
         fill(one, filled, read(one, key).token());
         Copies.assertSame(filled, read(other, key).copy());
+    }
+
+    @Test
+    void a_redis_that_is_slow_to_connect_to_is_skipped_at_first_and_then_used() throws IOException {
+        Key key = key("c:x");
+        fill(one, copy(key, 1, 5), read(one, key).token());
+
+        try (BreakingRelay relay = BreakingRelay.slowToConnect(server.port(), Duration.ofSeconds(2));
+                RedisRegionalCache distant = cacheAt(relay.port())) {
+            assertNull(read(distant, key).copy());
+            await("the copy", () -> version(read(distant, key)) == 5);
+        }
     }
 
     @Test

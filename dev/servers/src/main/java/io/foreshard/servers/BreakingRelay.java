@@ -7,9 +7,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A port that leads to a server, but breaks the first connections on which the client says something. Thread-safe. */
+/** A port that leads to a server, but breaks the first connections on which the client says something, or is slow to connect. Thread-safe. */
 public final class BreakingRelay implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -25,6 +26,15 @@ public final class BreakingRelay implements AutoCloseable {
      * @param times how many connections are broken
      */
     public BreakingRelay(int target, String words, int times) {
+        this(target, words, times, Duration.ZERO);
+    }
+
+    /** Returns a relay that breaks nothing, but forwards what a client says only once its connection has this age. */
+    public static BreakingRelay slowToConnect(int target, Duration delay) {
+        return new BreakingRelay(target, "", 0, delay);
+    }
+
+    private BreakingRelay(int target, String words, int times, Duration delay) {
         this.target = target;
         this.words = words;
         this.breaks = new AtomicInteger(times);
@@ -37,7 +47,10 @@ public final class BreakingRelay implements AutoCloseable {
             while (true) {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), this.target);
-                start(() -> forward(client, server, true));
+                start(() -> {
+                    Thread.sleep(delay.toMillis());
+                    forward(client, server, true);
+                });
                 start(() -> forward(server, client, false));
             }
         });
@@ -49,7 +62,7 @@ public final class BreakingRelay implements AutoCloseable {
 
     @FunctionalInterface
     private interface Task {
-        void run() throws IOException;
+        void run() throws IOException, InterruptedException;
     }
 
     private static void start(Task task) {
@@ -57,7 +70,7 @@ public final class BreakingRelay implements AutoCloseable {
                 () -> {
                     try {
                         task.run();
-                    } catch (IOException closed) {
+                    } catch (IOException | InterruptedException closed) {
                         Thread.currentThread().interrupt();
                     }
                 },
