@@ -461,6 +461,7 @@ final class SidecarProcess implements Service {
                 plane.reads(),
                 metrics.registry(),
                 clock));
+        supervisor.start(prefetcher.task());
         metrics.listen(prefetcher::accessed);
         if (configuration.sidecar().prefetchPerSecond() > 0) {
             plane.reads().listen(prefetcher);

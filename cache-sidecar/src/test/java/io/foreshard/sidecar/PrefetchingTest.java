@@ -13,6 +13,9 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.servers.Await;
@@ -53,6 +56,7 @@ class PrefetchingTest {
     private final SharedRequestPrefetch onRequest = new SharedRequestPrefetch(
             new RequestPrefetch(ModelSidecar.EU, sidecar.topology, RequestPrefetch.Settings.of(60_000, 100)),
             ModelSidecar.CLOCK);
+    private Resources running = new Resources();
     private HintIntake intake = intake(NOBODY, item -> true);
     private Prefetcher prefetcher = prefetcher(item -> true);
 
@@ -76,6 +80,9 @@ class PrefetchingTest {
                 sidecar.plane.reads(),
                 registry,
                 ModelSidecar.CLOCK);
+        running = new Resources();
+        new Supervisor(running, Ticker.SYSTEM, List.of())
+                .start(running.add(made).task());
         sidecar.plane.reads().listen(made);
         sidecar.plane.local().onUnusedPrefetch(made::dropped);
         return made;
@@ -83,7 +90,7 @@ class PrefetchingTest {
 
     @AfterEach
     void stop() {
-        prefetcher.close();
+        running.close();
         sidecar.close();
     }
 
@@ -166,7 +173,7 @@ class PrefetchingTest {
 
     @Test
     void customers_of_the_control_group_and_what_policies_forbid_are_never_fetched() {
-        prefetcher.close();
+        running.close();
         intake = intake(new ControlGroup("s", 1), item -> true);
         prefetcher = prefetcher(item -> false);
         onRequest.written(key("c:y"));
@@ -183,7 +190,7 @@ class PrefetchingTest {
 
     @Test
     void what_was_allowed_when_it_was_planned_and_is_forbidden_when_its_turn_comes_is_not_fetched() {
-        prefetcher.close();
+        running.close();
         prefetcher = prefetcher(item -> false);
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
         pause(300);

@@ -8,12 +8,14 @@ import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Tier;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
-    private static final long TICK_MILLIS = 50;
+    private static final Duration TICK = Duration.ofMillis(50);
     private static final long YIELD_MILLIS = 5;
     private static final long EXPIRE_MILLIS = 1000;
     private static final int BATCH = 100;
@@ -88,8 +91,20 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         this.reads = reads;
         this.metrics = new PrefetchMetrics(registry);
         this.clock = clock;
-        var unused =
-                own.scheduleWithFixedDelay(() -> guarded(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the task that follows the hints that are due, and counts the outcomes. */
+    public Task task() {
+        return Task.every("prefetch-hints", TICK, this::tickOnOwnThread)
+                .failureMeans("the planner's hints are not followed at present");
+    }
+
+    private void tickOnOwnThread() throws InterruptedException {
+        try {
+            own.submit(this::tick).get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("prefetching failed", e);
+        }
     }
 
     /** A client has read an item. Never blocks, and costs next to nothing if the copy was not prefetched. */
