@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.operations.Operations;
 import io.foreshard.servers.PostgresServer;
 import java.nio.file.Path;
@@ -17,7 +19,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,9 +146,30 @@ class TableCommandsIT {
                     SOON,
                     () -> run("map", "get", "7:shop").out().startsWith("7:shop\teu-1"));
             assertEquals(0, executor.frozen());
+            assertThatUnreadableRowsAreNotTakenForNoData();
         }
         assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();
+    }
+
+    private void assertThatUnreadableRowsAreNotTakenForNoData() throws Exception {
+        sql(servers.eu, "ALTER TABLE orders RENAME TO purchases");
+        try (TestClient planner = new TestClient(configuration)) {
+            ItemId customer = new ItemId("43", ItemId.WHOLE_CUSTOMER);
+            String id = planner.send(
+                    planner.request(customer, new PartitionId("us-1")).build());
+            Supplier<Optional<String>> abort = () -> run("tail", "migration-events")
+                    .out()
+                    .lines()
+                    .filter(line -> line.contains(id + "/ABORTED"))
+                    .findFirst();
+            TestClient.await("the end of the move", SOON, () -> abort.get().isPresent());
+
+            String event = abort.get().orElseThrow();
+            assertTrue(event.matches(".*INCOMPLETE.*43:shop could not be read.*orders.*"), event);
+        } finally {
+            sql(servers.eu, "ALTER TABLE purchases RENAME TO orders");
+        }
     }
 
     private void assertThatAnInstallationOutlastsATransaction() throws Exception {

@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +36,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,9 +151,13 @@ final class CustomerMove {
             return;
         }
         Home home = homes.map().homeOfCustomer(move.customerId());
-        Map<ItemId, Home> all = items();
+        List<String> unread = new ArrayList<>();
+        Map<ItemId, Home> all = items(unread::add);
         if (steps.isPointless(all.keySet())) {
-            end(reporter.customerHasNoData(move));
+            end(
+                    unread.isEmpty()
+                            ? reporter.customerHasNoData(move)
+                            : reporter.customerStopped(move, String.join("; ", unread)));
             return;
         }
         Map<ItemId, Home> left = steps.itemsLeft(all);
@@ -168,12 +175,13 @@ final class CustomerMove {
         }
     }
 
-    private Map<ItemId, Home> items() {
+    /** @param unread is told of each table group that its store refuses, in which the customer may have rows */
+    private Map<ItemId, Home> items(Consumer<String> unread) {
         Map<ItemId, Home> items = homes.items().values(move.customerId());
-        items.putAll(homes.items()
-                .rows(
-                        move.customerId(),
-                        (rows, why) -> LOG.warn("{} is left out: {}", VisibleText.of(rows), why.getMessage())));
+        items.putAll(homes.items().rows(move.customerId(), (rows, why) -> {
+            LOG.warn("{} is left out: {}", VisibleText.of(rows), why.getMessage());
+            unread.accept(rows + " could not be read: " + why.getMessage());
+        }));
         return items;
     }
 
