@@ -288,8 +288,10 @@ class ReleasedStoresIT {
     /** A policy that comes later moves what the release has stored elsewhere. */
     private static void confine(ReleasedDeployment deployment, String prefix, String region) throws Exception {
         deployment.run("resume", "--item", prefix + "-08:log"); // an operator had paused it in one of the two
+        deployment.run("pause"); // or the executor may have moved everything before the first look
         deployment.run("policy", "set", "all", "--customers", prefix + "*", "--regions", region);
         assertFalse(deployment.succeeds("policy", "violations"));
+        deployment.run("resume");
         deployment.await("all items to move", () -> deployment.succeeds("policy", "violations"));
     }
 
