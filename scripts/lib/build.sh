@@ -8,15 +8,18 @@ dist=$project/target/dist/foreshard
 # A module has this file once a build of it has ended well.
 stamp=target/built
 
+# The programs through which Maven is started.
+maven_prefix=()
+
 # Maven by the wrapper; an installed one of at least 3.8 saves the download.
 maven() {
     local version
     version=$(mvn --version 2>/dev/null | sed -n "s/.*Apache Maven \([0-9]*\)\.\([0-9]*\).*/\1 \2/p") || version=""
     set -- "$@" -f "$project/pom.xml"
     if [ -n "$version" ] && { [ "${version% *}" -gt 3 ] || [ "${version#* }" -ge 8 ]; }; then
-        mvn "$@"
+        "${maven_prefix[@]}" mvn "$@"
     else
-        "$project/mvnw" "$@"
+        "${maven_prefix[@]}" "$project/mvnw" "$@"
     fi
 }
 

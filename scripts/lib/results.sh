@@ -16,9 +16,13 @@ record_failure() {
     failed_jobs+=("$1")
 }
 
-# Reads Maven's output and shows the name of each test that fails.
+# Reads Maven's output and shows each test that fails, with its message, because a run that is cut short prints no summary.
 show_failed_tests() {
-    sed -unE 's/^\[ERROR\] (io\.foreshard\.([a-z]+\.)*)?([^ ].*) -- Time elapsed.*<<< (FAILURE|ERROR)!$/failed: \3/p' >&2
+    sed -unE '/Time elapsed.*<<< (FAILURE|ERROR)!$/ {
+        s/^\[ERROR\] (io\.foreshard\.([a-z]+\.)*)?([^ ].*) -- Time elapsed.*/failed: \3/p
+        n
+        s/^(.{0,300}).*/  \1/p
+    }' >&2
 }
 
 # reports [JOB]: lists the reports of this job, or of all jobs.

@@ -9,7 +9,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder below the system's temporary one that every system user can pass through, deleted when closed. */
+/**
+ * A folder that every system user can pass through, deleted when closed. It lies in the folder that {@code FORESHARD_TEST_TMPDIR} names, or else in the
+ * system's temporary one.
+ */
 public record TemporaryFolder(Path path) implements AutoCloseable {
 
     private static final int ATTEMPTS = 5;
@@ -17,7 +20,8 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
     /** @param prefix starts the folder's name */
     public static TemporaryFolder create(String prefix) {
         return Disk.attempt("create a temporary folder", () -> {
-            Path path = Files.createTempDirectory(prefix + "-");
+            String parent = System.getenv().getOrDefault("FORESHARD_TEST_TMPDIR", System.getProperty("java.io.tmpdir"));
+            Path path = Files.createTempDirectory(Path.of(parent), prefix + "-");
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx--x--x"));
             return new TemporaryFolder(path);
         });
