@@ -91,20 +91,8 @@ public final class TestServers implements AutoCloseable {
     /** One in a process of its own, which can be killed. */
     ChildProcess executor(String id, Path configuration) {
         Path log = folder.resolve(id + ".log");
-        List<String> command = List.of(
-                JavaProgram.path().toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlog4j2.configurationFile=log4j2-executor.xml",
-                "-cp",
-                JavaProgram.classPath(),
-                MigrationExecutor.class.getName(),
-                "--config",
-                configuration.toString(),
-                "--id",
-                id,
-                "--region",
-                "eu-west");
+        List<String> command = JavaProgram.service(
+                "256m", MigrationExecutor.class.getName(), configuration, "--id", id, "--region", "eu-west");
         return ChildProcess.start(ChildProcess.Spec.of(id, command, folder.path(), log));
     }
 

@@ -36,13 +36,8 @@ record JvmProgram(
     }
 
     ChildProcess.Spec spec(String name, Path runFolder) {
-        List<String> jvm = new ArrayList<>(List.of(
-                "-XX:+UseSerialGC",
-                // A dozen JVMs start together: the optimizing compiler would take what they need.
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                // Otherwise a JVM collects its whole heap several times while it loads its classes.
-                "-XX:MetaspaceSize=128m",
+        List<String> jvm = new ArrayList<>(JavaProgram.SHORT_LIVED);
+        jvm.addAll(List.of(
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.awt.headless=true",
                 "-Dlog4j2.configurationFile=" + runFolder.resolve("log4j2.xml").toUri()));

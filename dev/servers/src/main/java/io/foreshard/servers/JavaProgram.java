@@ -7,6 +7,13 @@ import java.util.List;
 /** The Java that runs us, for children made of the same jars. */
 public final class JavaProgram {
 
+    /**
+     * The options of a JVM that lives for minutes beside a dozen others. The optimizing compiler would take the time that they need to start. Without it the
+     * default room for compiled code is too small for Flink, and the default metaspace causes several full collections while classes are loaded.
+     */
+    public static final List<String> SHORT_LIVED = List.of(
+            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m", "-XX:MetaspaceSize=128m");
+
     private JavaProgram() {}
 
     /** The {@code java} program of this JVM. */
@@ -31,6 +38,15 @@ public final class JavaProgram {
     /** The same with the class path of this JVM. */
     public static List<String> command(List<String> options, Class<?> main, Object... arguments) {
         return command(options, classPath(), main.getName(), List.of(arguments));
+    }
+
+    /** Returns the command that runs an executor or a sidecar for a test, with the class path of this JVM and a heap such as {@code 192m}. */
+    public static List<String> service(String heap, String mainClass, Path configuration, String... arguments) {
+        List<String> options = new ArrayList<>(SHORT_LIVED);
+        options.addAll(List.of("-Xmx" + heap, "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml"));
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--config", configuration.toString()));
+        return command(options, classPath(), mainClass, all);
     }
 
     /** What another JVM answers to a diagnostic command, e.g. {@code GC.run}. */

@@ -28,7 +28,7 @@ import org.apache.kafka.common.acl.AclBinding;
 public final class KafkaServer extends Server {
 
     private static final String CLUSTER_ID = "Zm9yZXNoYXJkLWxvY2FsMQ";
-    private static final String QUICKLY_COMPILED = "-XX:TieredStopAtLevel=1";
+
     private static final int LOGIN_PORT = 2;
     private static final int CERTIFICATE_PORT = 3;
     private static final int LOGIN_AGAIN_MILLIS = 3_000;
@@ -216,8 +216,10 @@ public final class KafkaServer extends Server {
             Map.entry("log.cleaner.dedupe.buffer.size", "8388608"));
 
     private List<String> java(String heap, boolean optimized, String mainClass, List<?> arguments) {
-        List<String> jvm = new ArrayList<>(optimized ? List.of() : List.of(QUICKLY_COMPILED));
-        jvm.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-Xshare:auto", "-Djava.awt.headless=true"));
+        List<String> jvm = new ArrayList<>(optimized ? List.of("-XX:+UseSerialGC") : JavaProgram.SHORT_LIVED);
+        jvm.addAll(List.of("-Xmx" + heap, "-Djava.awt.headless=true"));
+        // Kafka's classes are not under test, and verifying them is a good part of its start.
+        jvm.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         jvm.add("-Dlog4j2.configurationFile=" + logConfiguration().toUri());
         String classPath = System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath());
         return JavaProgram.command(jvm, classPath, mainClass, arguments);

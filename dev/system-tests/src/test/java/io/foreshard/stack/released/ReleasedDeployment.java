@@ -50,7 +50,9 @@ import redis.clients.jedis.util.SafeEncoder;
 /** An etcd with the keys of an earlier release, one sidecar and one executor, all used as an operator would. For one thread. */
 final class ReleasedDeployment implements AutoCloseable {
 
-    private static final Duration SOON = Duration.ofSeconds(60);
+    /** The longest wait is for 300 moves and the deletion of their old copies. */
+    private static final Duration SOON = Duration.ofMinutes(4);
+
     /** Every epoch of the release's etcd was lower. */
     private static final String RELEASED_EPOCHS = "1000000";
 
@@ -209,19 +211,7 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     private void service(String mainClass, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                JavaProgram.path().toString(),
-                "-Xmx192m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml",
-                "-cp",
-                JavaProgram.classPath(),
-                mainClass,
-                "--config",
-                configuration.toString()));
-        command.addAll(List.of(arguments));
+        List<String> command = JavaProgram.service("192m", mainClass, configuration, arguments);
         Path log = folder.resolve(mainClass + ".log");
         services.add(ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
     }
@@ -293,7 +283,7 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     void await(Supplier<String> what, Callable<Boolean> condition) throws Exception {
-        Await.atMost(SOON).everyMillis(100).until(what, condition);
+        Await.atMost(SOON).everyMillis(250).until(what, condition);
     }
 
     @Override

@@ -214,17 +214,7 @@ final class ShopDeployment implements AutoCloseable {
 
     /** Runs a program with the configuration in a process of its own. */
     void start(String name, String mainClass, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                JavaProgram.path().toString(),
-                "-Xmx192m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml",
-                "-cp",
-                JavaProgram.classPath(),
-                mainClass));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of("--config", file.toString()));
+        List<String> command = JavaProgram.service("192m", mainClass, file, arguments);
         Path log = folder.resolve(name + "-" + ++starts + ".log");
         services.put(name, opened(ChildProcess.start(ChildProcess.Spec.of(name, command, folder.path(), log))));
     }

@@ -135,19 +135,7 @@ final class TwoRegions implements AutoCloseable {
     }
 
     private void start(String name, String mainClass, Path configuration, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                JavaProgram.path().toString(),
-                "-Xmx192m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                "-Dlog4j2.configurationFile=classpath:log4j2-executor.xml",
-                "-cp",
-                JavaProgram.classPath(),
-                mainClass,
-                "--config",
-                configuration.toString()));
-        command.addAll(List.of(arguments));
+        List<String> command = JavaProgram.service("192m", mainClass, configuration, arguments);
         Path log = folder.resolve(name + ".log");
         services.put(name, opened(ChildProcess.start(ChildProcess.Spec.of(name, command, folder.path(), log))));
     }
