@@ -175,7 +175,7 @@ final class CustomerMove {
         }
     }
 
-    /** @param unread is told of each table group that its store refuses, in which the customer may have rows */
+    /** @param unread gets the reason for each table group that its store refuses, in which the customer may have rows */
     private Map<ItemId, Home> items(Consumer<String> unread) {
         Map<ItemId, Home> items = homes.items().values(move.customerId());
         items.putAll(homes.items().rows(move.customerId(), (rows, why) -> {
