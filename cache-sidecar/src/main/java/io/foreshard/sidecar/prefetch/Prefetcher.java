@@ -95,7 +95,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     /** Returns the task that follows the hints that are due, and counts the outcomes. */
     public Task task() {
-        return Task.every("prefetch-hints", TICK, this::tickOnOwnThread)
+        return Task.every("prefetcher", TICK, this::tickOnOwnThread)
                 .failureMeans("the planner's hints are not followed at present");
     }
 
