@@ -21,6 +21,8 @@ show_failed_tests() {
     sed -unE '/Time elapsed.*<<< (FAILURE|ERROR)!$/ {
         s/^\[ERROR\] (io\.foreshard\.([a-z]+\.)*)?([^ ].*) -- Time elapsed.*/failed: \3/p
         n
+        /: $/ N
+        s/\n//
         s/^(.{0,300}).*/  \1/p
     }' >&2
 }
