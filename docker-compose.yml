@@ -1,5 +1,5 @@
 # The whole of Foreshard on one machine: docker compose up --build
-# docs/docker.md explains it, and says what of it was tested.
+# docs/operations/docker.md explains it, and says what of it was tested.
 # Every published port is bound to loopback. The passwords are for trying out; docker/foreshard.yaml holds the other end.
 # All services are on one machine, without the delays between regions; scripts/stack has them.
 name: foreshard

@@ -1,5 +1,5 @@
 # The Envoy of one region, here us-east. It brings each request to the region in which its customer is at home.
-# No test runs this file: it follows Envoy's documentation. docs/forwarding.md explains the design.
+# No test runs this file: it follows Envoy's documentation. docs/guides/forwarding.md explains the design.
 #
 # A retry of Envoy keeps its route, so a request passes two listeners: "clients" repeats it after a refusal, and "look-up" routes each attempt anew.
 # Your site's logins belong into "clients", before its router. The other two listeners check none.

@@ -1,4 +1,4 @@
-# How the analyzer reads the tutorial's log, which has nginx's default format. docs/logs.md explains each option.
+# How the analyzer reads the tutorial's log, which has nginx's default format. docs/guides/logs.md explains each option.
 accessLogs:
   customer: path ~ ^/tenants/([^/]+)
   region: remote_addr

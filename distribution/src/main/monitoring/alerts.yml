@@ -1,4 +1,4 @@
-# Alerts for Foreshard. docs/metrics.md says how to install them.
+# Alerts for Foreshard. docs/operations/metrics.md says how to install them.
 # The names of the scrape jobs of executors and sidecars must begin with "foreshard-". Runbook links start at the root of the archive.
 groups:
   - name: foreshard-processes

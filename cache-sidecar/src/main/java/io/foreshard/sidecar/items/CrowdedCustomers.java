@@ -51,7 +51,7 @@ public final class CrowdedCustomers {
             warning.accept("customer '" + customer.replaceAll("\\p{Cntrl}", "?") + "' has got " + CROWDED
                     + " new keys. If that is a prefix which the keys of all your users share,"
                     + " they share one home, and may be read from caches, which can undo a logout;"
-                    + " say in sidecar.keyRules which part of a key is the customer; see docs/redis-clients.md");
+                    + " say in sidecar.keyRules which part of a key is the customer; see docs/guides/redis-clients.md");
         }
     }
 }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes docs/commands.md from the declarations of the commands, and fails when the page differs from them. */
+/** Writes docs/reference/commands.md from the declarations of the commands, and fails when the page differs from them. */
 class CommandReferenceTest {
 
-    private static final Path PAGE = Path.of("../../docs/commands.md");
+    private static final Path PAGE = Path.of("../../docs/reference/commands.md");
 
     private static final String INTRODUCTION = """
             # Commands
@@ -26,7 +26,7 @@ class CommandReferenceTest {
             <!-- Generated from the declarations of the commands. To update it:
                  ./mvnw -Dquick -pl clients/command-line -am test -Dtest=CommandReferenceTest -Dforeshard.docs.write=true -->
 
-            The command is `bin/foreshard` in the archive, and `scripts/foreshard` in a checkout. [Everyday tasks](operations.md) shows it in use.
+            The command is `bin/foreshard` in the archive, and `scripts/foreshard` in a checkout. [Everyday tasks](../operations/operations.md) shows it in use.
 
             Every command has `--help` and `--version`. Those that talk to a deployment read the configuration that `--config FILE` or the variable
             `FORESHARD_CONFIG` names, or else `foreshard.yaml`. They connect from the first region of the control plane, unless `--from REGION` names another.
@@ -42,7 +42,7 @@ class CommandReferenceTest {
         assertEquals(
                 page.toString(),
                 Files.readString(PAGE),
-                "docs/commands.md is out of date; its first lines say how to write it anew");
+                "docs/reference/commands.md is out of date; its first lines say how to write it anew");
     }
 
     private static Stream<CommandLine> commandsBelow(CommandLine parent) {

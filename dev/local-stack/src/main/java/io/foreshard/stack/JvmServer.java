@@ -13,7 +13,7 @@ final class JvmServer extends Server {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
-    /** What services take at most to stop in good order (docs/upgrade.md). */
+    /** What services take at most to stop in good order (docs/operations/upgrade.md). */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final JvmProgram program;

@@ -24,7 +24,8 @@ class KafkaRightsTest {
 
     @Test
     void theStackHasTheRightsOfTheDocumentation() throws IOException {
-        String page = Files.readString(Path.of("../../docs/works-with.md")).replace("\\\n", " ");
+        String page =
+                Files.readString(Path.of("../../docs/operations/works-with.md")).replace("\\\n", " ");
         List<String> commands =
                 page.lines().filter(line -> line.startsWith("kafka-acls.sh ")).toList();
         assertFalse(commands.isEmpty());

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Holds the Java API to what docs/compatibility.md promises. */
+/** Holds the Java API to what docs/reference/compatibility.md promises. */
 class ApiTest {
 
     private static final Path RECORDED = Path.of("src/test/resources/api-signatures.txt");
@@ -49,7 +49,7 @@ class ApiTest {
         Set<String> recorded = Set.copyOf(Files.readAllLines(RECORDED));
         assertNone(
                 Signatures.breaks(recorded, present),
-                "This breaks programs that use the API. Keep the old form, as docs/compatibility.md describes");
+                "This breaks programs that use the API. Keep the old form, as docs/reference/compatibility.md describes");
         if (Boolean.getBoolean("foreshard.api.write")) {
             Files.writeString(RECORDED, String.join("\n", present) + "\n");
         } else {
@@ -105,13 +105,13 @@ class ApiTest {
 
     @Test
     void theDocumentationNamesTheWholeApiAndTheCommandThatRecordsIt() {
-        String page = Repository.read(Repository.ROOT.resolve("docs/compatibility.md"));
+        String page = Repository.read(Repository.ROOT.resolve("docs/reference/compatibility.md"));
         assertNone(
                 Stream.of(DeclaredApi.PACKAGES, DeclaredApi.TYPES, DeclaredApi.MAIN_CLASSES)
                         .flatMap(List::stream)
                         .filter(name -> !page.contains("`" + name + "`"))
                         .toList(),
-                "docs/compatibility.md does not name");
+                "docs/reference/compatibility.md does not name");
         assertTrue(page.contains(RECORD_COMMAND), RECORD_COMMAND);
     }
 

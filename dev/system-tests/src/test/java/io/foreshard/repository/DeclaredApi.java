@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The Java API, as docs/compatibility.md describes it. Everything that is not listed here is internal. */
+/** The Java API, as docs/reference/compatibility.md describes it. Everything that is not listed here is internal. */
 final class DeclaredApi {
 
     /** Every public type of these packages is API. */
@@ -52,7 +52,7 @@ final class DeclaredApi {
         try {
             return Class.forName(name, false, DeclaredApi.class.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new AssertionError(name + " is API and must not be removed; see docs/compatibility.md", e);
+            throw new AssertionError(name + " is API and must not be removed; see docs/reference/compatibility.md", e);
         }
     }
 

@@ -90,14 +90,14 @@ class DocumentationTest {
 
     @Test
     void every_family_of_etcd_keys_is_described() {
-        String page = read(ROOT.resolve("docs/topics.md"));
+        String page = read(ROOT.resolve("docs/reference/topics.md"));
         List<String> missing = Stream.concat(
                         matches("\"(/[a-z]+)/", SOURCES.getOrDefault("Keys", "")),
                         matches("= \"([a-z]+)/", SOURCES.getOrDefault("ControlKeys", ""))
                                 .map("/ctl/"::concat))
                 .filter(key -> !page.contains("`" + key + "/"))
                 .toList();
-        assertEquals(List.of(), missing, "keys that docs/topics.md does not describe");
+        assertEquals(List.of(), missing, "keys that docs/reference/topics.md does not describe");
     }
 
     private static void assertNamed(String pattern, Predicate<String> exists) {
@@ -130,7 +130,7 @@ class DocumentationTest {
     }
 
     private static Map<Path, String> pages() {
-        return Stream.concat(files(ROOT, 1), files(ROOT.resolve("docs"), 1))
+        return Stream.concat(files(ROOT, 1), files(ROOT.resolve("docs"), 2))
                 .filter(file -> file.toString().endsWith(".md"))
                 .filter(file -> !file.endsWith("configuration.md")) // generated, retired options included
                 .collect(Collectors.toMap(file -> file, Repository::read));

@@ -76,7 +76,7 @@ class MonitoringTest {
 
     @Test
     void theDocumentationListsTheSameAlerts() throws IOException {
-        String page = Repository.read(Repository.ROOT.resolve("docs/metrics.md"));
+        String page = Repository.read(Repository.ROOT.resolve("docs/operations/metrics.md"));
         assertEquals(
                 new TreeSet<>(YAML.readTree(ALERTS.toFile()).findValuesAsText("alert")),
                 new TreeSet<>(Pattern.compile("(?m)(?<=^\\| )Foreshard\\w+")

@@ -20,7 +20,7 @@ public record AccessLogConfiguration(
         @Setting(
                 value = "auto",
                 text =
-                        "Form of a line that is not JSON: `combined`, `alb`, `cloudfront`, `csv`, `tsv`, or the text of an nginx `log_format`. `auto` recognizes the first two. See [logs.md](logs.md)")
+                        "Form of a line that is not JSON: `combined`, `alb`, `cloudfront`, `csv`, `tsv`, or the text of an nginx `log_format`. `auto` recognizes the first two. See [logs.md](guides/logs.md)")
         String format,
 
         @Setting(value = ",", text = "The character between the cells of the format `csv`")

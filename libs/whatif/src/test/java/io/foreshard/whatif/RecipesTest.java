@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each recipe in docs/logs.md gives the access that the page shows, in what-if and in the analyzer. */
+/** Each recipe in docs/guides/logs.md gives the access that the page shows, in what-if and in the analyzer. */
 class RecipesTest {
 
     private static final Pattern RECIPE =
@@ -34,7 +34,7 @@ class RecipesTest {
     private Path folder = Path.of("");
 
     static List<Arguments> recipes() throws IOException {
-        String page = Files.readString(Path.of("../../docs/logs.md"));
+        String page = Files.readString(Path.of("../../docs/guides/logs.md"));
         return RECIPE.matcher(page)
                 .results()
                 .map(recipe -> Arguments.of(recipe.group(1), recipe.group(2), recipe.group(3)))

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The bound of docs/placement.md holds for every item, with the shipped defaults, from a hundred accesses per second to one per week. The items of one seed
+ * The bound of docs/design/placement.md holds for every item, with the shipped defaults, from a hundred accesses per second to one per week. The items of one seed
  * share a planner, so each is also misled by what the others have taught it. The optimum is computed here, apart from the product's.
  */
 class WorstCasePropertyTest {

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 
-/** The pages about topics: docs/records.md is written here, docs/topics.md lists every topic. */
+/** The pages about topics: docs/reference/records.md is written here, docs/reference/topics.md lists every topic. */
 class RecordReferenceTest {
 
-    private static final Path PAGE = Path.of("../docs/records.md");
+    private static final Path PAGE = Path.of("../docs/reference/records.md");
     private static final Pattern LISTED = Pattern.compile("(?m)^\\| `([a-z-]+)`(, compacted)? \\|.*\\|.*\\|.*\\|$");
     private static final String HEAD = """
             # Records
@@ -40,12 +40,12 @@ class RecordReferenceTest {
         assertEquals(
                 page,
                 Files.readString(PAGE),
-                "docs/records.md is out of date; its first lines say how to write it anew");
+                "docs/reference/records.md is out of date; its first lines say how to write it anew");
     }
 
     @Test
     void the_table_of_topics_has_each_of_them() throws IOException {
-        List<String> listed = LISTED.matcher(Files.readString(Path.of("../docs/topics.md")))
+        List<String> listed = LISTED.matcher(Files.readString(Path.of("../docs/reference/topics.md")))
                 .results()
                 .map(row -> row.group(1) + (row.group(2) == null ? "" : row.group(2)))
                 .sorted()
@@ -54,7 +54,7 @@ class RecordReferenceTest {
                 .map(topic -> topic.topicName() + (topic.compacted() ? ", compacted" : ""))
                 .sorted()
                 .toList();
-        assertEquals(topics, listed, "the table of topics in docs/topics.md");
+        assertEquals(topics, listed, "the table of topics in docs/reference/topics.md");
     }
 
     private static String section(Topic topic) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.TypeConversionException;
             "and two executors; kills, pauses and disconnects them on a seeded schedule while clients write "
                     + "and read, items migrate,",
             "policies change, customers are erased and a partition is evacuated;",
-            "then lets it converge and checks what the clients saw (docs/testing.md).",
+            "then lets it converge and checks what the clients saw (docs/development/testing.md).",
             "Exit code 0 if every guarantee held, 3 if not, 2 for a mistake in the options, 1 if the run "
                     + "itself failed."
         })

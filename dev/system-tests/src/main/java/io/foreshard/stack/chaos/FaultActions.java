@@ -121,7 +121,7 @@ final class FaultActions {
         }
     }
 
-    /** As {@code docs/upgrade.md} says. */
+    /** As {@code docs/operations/upgrade.md} says. */
     private void restartServices() throws InterruptedException {
         for (String service : stack.services()) {
             hold(service, () -> stack.restartUntilReady(service, READY_TIMEOUT));

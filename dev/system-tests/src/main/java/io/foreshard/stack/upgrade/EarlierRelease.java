@@ -4,7 +4,7 @@ import java.util.Arrays;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The releases that an upgrade can start from. {@code docs/compatibility.md} lists them with their commits. */
+/** The releases that an upgrade can start from. {@code docs/reference/compatibility.md} lists them with their commits. */
 enum EarlierRelease {
     V0_1("0.1", "a7bbff4", false),
     V0_2("0.2", "c5d631fc", true),

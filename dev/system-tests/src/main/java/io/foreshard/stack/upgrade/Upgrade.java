@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Starts a deployment of an earlier release in two regions, with clients that write and read while items migrate; upgrades it to",
-            "this build, goes back, and upgrades it again with sidecars before executors, as docs/upgrade.md says.",
+            "this build, goes back, and upgrades it again with sidecars before executors, as docs/operations/upgrade.md says.",
             "Exit code 0 if nothing was lost, doubled or stuck, 3 if something was, 1 if the run itself failed."
         })
 public final class Upgrade implements Callable<Integer> {

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What {@code docs/upgrade.md} says of an upgrade and of the way back, on a stack of the earlier release with clients. For one
+ * What {@code docs/operations/upgrade.md} says of an upgrade and of the way back, on a stack of the earlier release with clients. For one
  * thread.
  */
 final class UpgradeRun {

@@ -13,9 +13,10 @@ class FaultKindTest {
 
     @Test
     void every_kind_is_described_and_can_be_chosen_by_its_name() throws IOException {
-        String page = Files.readString(Path.of("../../docs/testing.md"));
+        String page = Files.readString(Path.of("../../docs/development/testing.md"));
         for (FaultKind kind : FaultKind.values()) {
-            assertTrue(page.contains("`" + kind.label() + "`"), kind.label() + " is not in docs/testing.md");
+            assertTrue(
+                    page.contains("`" + kind.label() + "`"), kind.label() + " is not in docs/development/testing.md");
             assertEquals(kind, FaultKind.parse(kind.label()));
         }
     }

@@ -317,7 +317,7 @@ class ForwardingIT {
     void theDocumentedLoopFindsTheHomeAndReportsItsAccess() throws Exception {
         Customer customer = new Customer("job", true);
         customer.signUp(us);
-        String page = Files.readString(Release.CURRENT.project().resolve("docs/applications.md"));
+        String page = Files.readString(Release.CURRENT.project().resolve("docs/guides/applications.md"));
         String loop = page.split("```python\n", 2)[1].split("```", 2)[0];
         Path job = Files.writeString(
                 folder.resolve("job.py"),

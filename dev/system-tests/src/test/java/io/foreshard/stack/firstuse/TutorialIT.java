@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the commands of docs/tutorial.md in one shell, and expects the output that the page shows. Numbers and ids may differ, since they depend on the time of
+ * Runs the commands of docs/start/tutorial.md in one shell, and expects the output that the page shows. Numbers and ids may differ, since they depend on the time of
  * day, and "…" on the page stands for any text.
  */
 @Tag("stack")
@@ -58,7 +58,7 @@ class TutorialIT {
 
     @Test
     void theCommandsPrintWhatThePageShows() throws Exception {
-        List<Step> steps = STEP.matcher(Files.readString(PROJECT.resolve("docs/tutorial.md")))
+        List<Step> steps = STEP.matcher(Files.readString(PROJECT.resolve("docs/start/tutorial.md")))
                 .results()
                 .map(step -> new Step(step.group(1), Objects.toString(step.group(2), "")))
                 .toList();

@@ -40,7 +40,7 @@ import org.springframework.cache.Cache;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /**
- * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/redis-clients.md. Each runs in both regions while its
+ * Real libraries against a stack with a PostgreSQL and a Redis partition, under the key rules of docs/guides/redis-clients.md. Each runs in both regions while its
  * items move. The programs in other languages are in {@code src/test/resources/frameworks}; they print "move" to wait for a move of all their items.
  *
  * <p>Any error fails a scenario. The time limits of the sidecar, Rails and redis-semaphore are raised, because their defaults of one to ten
@@ -135,7 +135,7 @@ class FrameworksIT {
 
     /** The list in the page's example, separated by commas. */
     private static String documentedRules() throws IOException {
-        return Files.readAllLines(Path.of("../../docs/redis-clients.md")).stream()
+        return Files.readAllLines(Path.of("../../docs/guides/redis-clients.md")).stream()
                 .filter(line -> line.startsWith("    - \"") && line.contains("{customer}"))
                 .map(line -> line.split("\"", -1)[1])
                 .collect(Collectors.joining(","));

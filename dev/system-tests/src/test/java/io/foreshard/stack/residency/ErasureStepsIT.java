@@ -302,7 +302,7 @@ final class ErasureStepsIT {
                         .toList());
 
         String record = deployment.run("erase", "anna", "--yes", "--timeout", "1");
-        System.out.println(record); // the example of docs/erasure.md
+        System.out.println(record); // the example of docs/operations/erasure.md
 
         RawSearch left = deployment.search();
         assertEquals(List.of(), left.find("secret-anna"));

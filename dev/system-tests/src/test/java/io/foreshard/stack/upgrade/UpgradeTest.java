@@ -21,7 +21,7 @@ class UpgradeTest {
 
     @Test
     void everyReleaseOfTheTableIsFoundByItsNumberAndItsCommit() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../../docs/compatibility.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../../docs/reference/compatibility.md")).stream()
                 .filter(line -> line.matches("\\| [0-9.]+ \\| `[0-9a-f]+` \\|"))
                 .toList();
         assertEquals(EarlierRelease.values().length, rows.size());

@@ -42,7 +42,7 @@ final class CommonOptions {
         sentences.put("sidecars.*.metricsPort", "The HTTP port for health checks and metrics; 0 turns it off.");
         sentences.put(
                 "sidecars.*.forwardingPort",
-                "The HTTP port at which nginx or Envoy asks [where to forward a request](forwarding.md); 0 turns it off.");
+                "The HTTP port at which nginx or Envoy asks [where to forward a request](guides/forwarding.md); 0 turns it off.");
         sentences.put(
                 "sidecar.users.*.passwordFile",
                 "The file with the password of this user; without any users, clients connect without a password.");

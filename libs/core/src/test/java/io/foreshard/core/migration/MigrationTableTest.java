@@ -84,11 +84,11 @@ class MigrationTableTest {
 
     @Test
     void the_drawing_in_the_documentation_is_this_table() throws IOException {
-        Path page = Path.of("../..", "docs", "state-machine.md");
+        Path page = Path.of("../..", "docs", "reference", "state-machine.md");
         String text = Files.readString(page);
         assertTrue(
                 text.contains(MigrationTable.draw()),
-                () -> "docs/state-machine.md must contain this drawing:\n" + MigrationTable.draw());
+                () -> "docs/reference/state-machine.md must contain this drawing:\n" + MigrationTable.draw());
     }
 
     @BeforeAll

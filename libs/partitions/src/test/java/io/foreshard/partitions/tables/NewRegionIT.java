@@ -19,7 +19,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recipe of {@code docs/table-regions.md}, from a partition that has a fence, separated sequences and customers. */
+/** The recipe of {@code docs/guides/table-regions.md}, from a partition that has a fence, separated sequences and customers. */
 class NewRegionIT {
 
     private static final TableGroupConfiguration GROUP = SchemaCase.group("owner_id notes +icons");
