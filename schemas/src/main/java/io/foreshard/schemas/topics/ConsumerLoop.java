@@ -140,7 +140,7 @@ public final class ConsumerLoop implements Runnable {
         return Duration.ofMillis(MILLIS_AFTER_FAULTS.apply(faults));
     }
 
-    private void rest(Duration pause) {
+    void rest(Duration pause) {
         if (isOver()) {
             return;
         }

@@ -9,12 +9,14 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
@@ -34,7 +36,15 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     /** As a look-back: from the beginning of the topic. */
     public static final Duration FROM_THE_BEGINNING = Duration.ofDays(365_000);
 
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** Kafka holds a fetch for this long unless a record arrives, so that a quiet topic costs next to nothing. */
+    private static final Duration QUIET_FETCH = Duration.ofSeconds(2);
+
+    /** Once the follower is at the end, the next records gather for this long, because a fetch costs as much as hundreds of them. */
+    private static final Duration GATHERING = Duration.ofMillis(50);
+
+    private static final int MAX_RECORDS_PER_POLL = 500;
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -62,7 +72,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         this.clock = clock;
         this.loop = new ConsumerLoop(
                 new ConsumerLoop.Settings(
-                        properties(subject.client()),
+                        longPolling(subject.client()),
                         Duration.ZERO,
                         "topic '" + subject.topic() + "' cannot be followed"),
                 this::follow);
@@ -77,6 +87,18 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         properties.putIfAbsent(ConsumerConfig.METADATA_MAX_AGE_CONFIG, 60_000);
         properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 100);
         properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 64 * 1024);
+        return properties;
+    }
+
+    private static Map<String, Object> longPolling(Map<String, String> client) {
+        Map<String, Object> properties = properties(client);
+        properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+        properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_RECORDS_PER_POLL);
+        // A client that waits less than Kafka would take every quiet fetch for a failure.
+        long wait = Optional.ofNullable(client.get(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG))
+                .map(timeout -> Math.min(Long.parseLong(timeout.strip()) / 2, QUIET_FETCH.toMillis()))
+                .orElse(QUIET_FETCH.toMillis());
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) wait);
         return properties;
     }
 
@@ -105,13 +127,17 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         }
         boolean caughtUp = false;
         while (!own.isOver() && !hasGrown(consumer, partitions.size())) {
-            consumer.poll(POLL).forEach(this::accept);
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(caughtUp ? POLL : GATHERING);
+            records.forEach(this::accept);
             if (!caughtUp
                     && ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue())) {
                 caughtUp = true;
                 handler.caughtUp();
             }
             handler.polled();
+            if (caughtUp && !records.isEmpty() && records.count() < MAX_RECORDS_PER_POLL) {
+                own.rest(GATHERING);
+            }
         }
     }
 

@@ -1,19 +1,27 @@
 package io.foreshard.schemas.topics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.servers.Await;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.SharedKafka;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.management.AttributeNotFoundException;
+import javax.management.InstanceNotFoundException;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -61,6 +69,41 @@ class TopicFollowerIT {
             }
             follower.stop();
             thread.join();
+        }
+    }
+
+    /** A busy machine can only lower the count. */
+    @Test
+    void a_quiet_topic_is_fetched_less_than_once_per_second() throws Exception {
+        String servers = SharedKafka.get().bootstrapServers();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            TopicCreation.create(admin, List.of(new NewTopic("quiet", 1, (short) 1)));
+        }
+        Map<String, String> client = Map.of("bootstrap.servers", servers, "client.id", "quiet");
+        var follower = new TopicFollower<>(
+                new TopicFollower.Subject<>(client, "quiet", ItemChange.class, Duration.ZERO),
+                SchemaSource.NONE,
+                change -> {},
+                InstantSource.system());
+        long began = System.nanoTime();
+        Thread thread = new Thread(follower);
+        thread.start();
+        try {
+            Await.atMost(Duration.ofMinutes(1)).until("three fetches", () -> fetchesOf("quiet") >= 3);
+            Duration taken = Duration.ofNanos(System.nanoTime() - began);
+            assertTrue(taken.toSeconds() >= 3, taken::toString);
+        } finally {
+            follower.stop();
+            thread.join();
+        }
+    }
+
+    private static double fetchesOf(String client) throws JMException {
+        ObjectName metrics = new ObjectName("kafka.consumer:type=consumer-fetch-manager-metrics,client-id=" + client);
+        try {
+            return (Double) ManagementFactory.getPlatformMBeanServer().getAttribute(metrics, "fetch-total");
+        } catch (InstanceNotFoundException | AttributeNotFoundException notYet) {
+            return 0;
         }
     }
 
