@@ -389,8 +389,7 @@ final class SidecarProcess implements Service {
         var topic = new PolicyTopic(configuration.kafka(), region);
         resources
                 .add(new PolicyFollower(etcd, lease, topic, self, policies::apply))
-                .tasks()
-                .forEach(supervisor::start);
+                .start(supervisor);
     }
 
     /** Empty if etcd does not answer. */

@@ -118,7 +118,7 @@ final class StartUp {
         var topic = new PolicyTopic(configuration.kafka(), self.region());
         var follower = resources.add(new PolicyFollower(
                 session.client(), session.plane().lease(), topic, PolicyReceipts.Signer.executor(self.id()), obeyed));
-        follower.tasks().forEach(supervisor::start);
+        follower.start(supervisor);
         DeadLetters deadLetters = new DeadLetters(self.id(), outbox, engine.metrics());
         BooleanSupplier ready = () -> follower.hasSigned() && engine.stores().areProbed();
         CustomerRequests customers =

@@ -41,6 +41,11 @@ final class OffsetTracker {
         return committable;
     }
 
+    /** Returns whether every record that was received has been taken for a commit. */
+    boolean isEmpty() {
+        return open.values().stream().allMatch(Map::isEmpty);
+    }
+
     void forgetAll() {
         open.clear();
     }

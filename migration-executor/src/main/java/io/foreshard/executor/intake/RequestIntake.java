@@ -33,7 +33,8 @@ public final class RequestIntake implements Runnable {
     public static final String GROUP = "foreshard-executors";
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestIntake.class);
-    private static final Duration IDLE_POLL = Duration.ofMillis(50);
+    private static final Duration IDLE_POLL = Duration.ofMillis(250);
+    private static final Duration WAITING_POLL = Duration.ofMillis(50);
     private static final Duration BUSY_POLL = Duration.ofMillis(5);
     private static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
@@ -102,7 +103,7 @@ public final class RequestIntake implements Runnable {
                 queue.work();
                 commitNowAndThen(consumer);
                 hold(consumer);
-                consumer.poll(queue.isWorking() ? BUSY_POLL : IDLE_POLL).forEach(queue::received);
+                consumer.poll(pollTimeout(consumer)).forEach(queue::received);
                 own.markConnected();
             }
             queue.work();
@@ -114,6 +115,14 @@ public final class RequestIntake implements Runnable {
             queue.forgetAll();
             uncommitted.clear();
         }
+    }
+
+    /** A request ends the poll at any time, but a free slot, the result of a start and the end of a pause do not. */
+    private Duration pollTimeout(KafkaConsumer<byte[], byte[]> consumer) {
+        if (queue.isWorking()) {
+            return BUSY_POLL;
+        }
+        return queue.offsets().isEmpty() && consumer.paused().isEmpty() ? IDLE_POLL : WAITING_POLL;
     }
 
     /** Pauses or resumes all partitions, which causes no rebalance. */

@@ -14,6 +14,8 @@ import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
 import java.util.List;
@@ -33,16 +35,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class PolicyFollower implements AutoCloseable {
 
-    /** Each round makes one small request while nothing changes. */
-    private static final Duration ETCD_EVERY = Duration.ofMillis(250);
+    /** Each round makes one small request while nothing changes. A change in the topic begins the next round immediately. */
+    private static final Duration ETCD_EVERY = Duration.ofSeconds(1);
 
     /** A program that publishes a policy gets no confirmation, and relies on its taking effect within a second. */
-    private static final Duration TOPIC_EVERY = Duration.ofMillis(100);
+    private static final Duration TOPIC_EVERY = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFollower.class);
 
     /** A topic that was created anew can end at the same offset, so it is read after this many rounds in any case. */
-    private static final int MAX_SKIPPED_READS = 300;
+    private static final int MAX_SKIPPED_READS = 120;
 
     private final PolicyRegister register;
     private final PolicyReceipts receipts;
@@ -62,6 +64,7 @@ public final class PolicyFollower implements AutoCloseable {
     private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
     private List<String> unreadable = List.of();
     private int skippedReads;
+    private Runnable afterTopicWasRead = () -> {};
 
     /** Applies the policies in a process. */
     @FunctionalInterface
@@ -93,12 +96,12 @@ public final class PolicyFollower implements AutoCloseable {
         this.listener = listener;
     }
 
-    public List<Task> tasks() {
-        return List.of(
-                Task.every("policies-etcd", ETCD_EVERY, this::followEtcd)
-                        .failureMeans("changes of the policies are not confirmed at present"),
-                Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
-                        .failureMeans("policies that programs publish are not read at present"));
+    public void start(Supervisor supervisor) {
+        RunningTask confirming = supervisor.start(Task.every("policies-etcd", ETCD_EVERY, this::followEtcd)
+                .failureMeans("changes of the policies are not confirmed at present"));
+        afterTopicWasRead = confirming::wake;
+        supervisor.start(Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
+                .failureMeans("policies that programs publish are not read at present"));
     }
 
     /** Returns whether etcd has a receipt under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
@@ -148,6 +151,7 @@ public final class PolicyFollower implements AutoCloseable {
         try {
             if (!known.equals(comparedWithTopic) || ++skippedReads > MAX_SKIPPED_READS || topic.hasChanged()) {
                 readTopic();
+                afterTopicWasRead.run();
             }
         } catch (KafkaException e) {
             if (withTopic == Contact.UNTRIED) {
