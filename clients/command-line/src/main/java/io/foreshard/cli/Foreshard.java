@@ -80,7 +80,7 @@ public final class Foreshard {
 
     /** For programs that need more than {@link #run}. */
     public static CommandLine commandLine() {
-        return VersionProvider.on(new CommandLine(new Foreshard()))
+        return VersionProvider.on(CommandGroups.on(new CommandLine(new Foreshard())))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     String text = describe(failure);
