@@ -34,7 +34,8 @@ public record AnalyzerConfiguration(
         @Setting(
                 value = "2h",
                 range = "1s..30d",
-                text = "While event time lags the clock by more than this, the jobs learn but publish nothing")
+                text =
+                        "While event time lags the clock by more than this, the jobs learn but publish no scores and no moves")
         Duration catchUpBound,
 
         @Setting(value = "1", range = "0..1000", text = "Weight of a read in an item's demand")
