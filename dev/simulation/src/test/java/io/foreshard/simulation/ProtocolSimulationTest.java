@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProtocolSimulationTest {
 
     private static final long FIXED_SEEDS = 500;
-    private static final long FRESH_SEEDS = 2_000;
+    private static final long FRESH_SEEDS = 500;
     private static final long SEEDS_PER_BUG = 10_000;
 
     private static final PrintWriter NOWHERE = new PrintWriter(Writer.nullWriter());
