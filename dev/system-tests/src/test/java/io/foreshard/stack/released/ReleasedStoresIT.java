@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -29,6 +30,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
  * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
  * completes the migrations, and what the release has stored can be written and moved.
  */
+@Tag("stack")
 class ReleasedStoresIT {
 
     private static final String TWO_REGIONS = """

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
@@ -33,7 +34,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** {@code foreshard erase} beside a running executor and two sidecars, one of which has a cache. No job runs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class EraseCommandIT {
+final @Tag("stack") class EraseCommandIT {
 
     private final ShopDeployment deployment = new ShopDeployment("eu-1", "us-1", "us-redis");
     private final ForeshardDataSource shop;

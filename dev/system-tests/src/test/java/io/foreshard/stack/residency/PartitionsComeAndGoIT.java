@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** The life of partitions, as an operator sees it: one is added, two are evacuated under load and removed, and one grows beyond its capacity. */
+@Tag("stack")
 class PartitionsComeAndGoIT {
 
     private static final int CUSTOMERS = 30;
