@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -38,19 +39,10 @@ final class SidecarChild implements AutoCloseable {
         document.write(file);
         ForeshardConfiguration configuration = document.toConfiguration(Map.of());
         int port = configuration.sidecar(region).orElseThrow().port();
-        List<String> command = List.of(
-                JavaProgram.path().toString(),
-                heap,
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Xshare:auto",
-                "-cp",
-                JavaProgram.classPath(),
-                CacheSidecar.class.getName(),
-                "--config",
-                file.toString(),
-                "--region",
-                region.name());
+        List<String> options = new ArrayList<>(JavaProgram.SHORT_LIVED);
+        options.add(heap);
+        List<String> command =
+                JavaProgram.command(options, CacheSidecar.class, "--config", file, "--region", region.name());
         return new SidecarChild(
                 port, ChildProcess.start(ChildProcess.Spec.of(name, command, folder, folder.resolve(name + ".log"))));
     }

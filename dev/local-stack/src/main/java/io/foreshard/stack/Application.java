@@ -18,11 +18,10 @@ public record Application(
 
     private static final String HEAP = "256m";
 
-    Component on(int port, Path runFolder, List<String> jvmOptions) {
+    Component on(int port, Path runFolder) {
         Map<String, String> variables = new HashMap<>(environment);
         variables.put("SERVER_PORT", Integer.toString(port));
-        JvmProgram program =
-                new JvmProgram(mainClass, List.of(), List.of("-Xmx" + HEAP), classPath, variables).with(jvmOptions);
+        JvmProgram program = new JvmProgram(mainClass, List.of(), List.of("-Xmx" + HEAP), classPath, variables);
         // Any answer will do, if only that there is no such page.
         return new JvmServer(name + " " + region, runFolder, program, () -> HealthChecks.status(port, "/") > 0, port)
                 .asComponent("application", region.name(), Map.of("http", port))

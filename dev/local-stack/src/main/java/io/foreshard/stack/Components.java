@@ -139,9 +139,8 @@ record Components(StackPlan plan, Supplier<Release> installed) {
     private Component proxy() {
         Path links = Disk.write(plan.runFolder.resolve("links.json"), List.of(StackStateFile.toJson(plan.links)));
         int port = plan.proxyControlPort;
-        JvmProgram program = JvmProgram.of(
-                        LatencyProxyProcess.class, "192m", "--links=" + links, "--control-port=" + port)
-                .with(plan.options.jvmOptions);
+        JvmProgram program =
+                JvmProgram.of(LatencyProxyProcess.class, "192m", "--links=" + links, "--control-port=" + port);
         return new JvmServer("proxy", plan.runFolder, program, HealthChecks.http(port, "/links"), port)
                 .asComponent("proxy", "", Map.of("control", port))
                 .withUri("http://127.0.0.1:" + port + "/links");
@@ -161,12 +160,11 @@ record Components(StackPlan plan, Supplier<Release> installed) {
                 new ArrayList<>(List.of("--config=" + plan.configurationFile, "--port=" + port, "--state=" + state));
         plan.options.flinkSettings.forEach((key, value) -> arguments.add("-D" + key + "=" + value));
         JvmProgram program = new JvmProgram(
-                        EmbeddedFlink.class.getName(),
-                        arguments,
-                        plan.options.flinkJvmOptions,
-                        JavaProgram::classPath,
-                        Map.of())
-                .with(plan.options.jvmOptions);
+                EmbeddedFlink.class.getName(),
+                arguments,
+                plan.options.flinkJvmOptions,
+                JavaProgram::classPath,
+                Map.of());
         HealthCheck jobsRun = () -> new FlinkRest(port).run(FlinkJobs.JOBS.size());
         return new JvmServer("flink", plan.runFolder, program, jobsRun, port)
                 .asComponent("flink", controlPlane(), Map.of("web", port));
@@ -213,12 +211,7 @@ record Components(StackPlan plan, Supplier<Release> installed) {
             variables.put("FORESHARD_KAFKA_USERNAME", KAFKA_SERVICES);
         }
         return new JvmProgram(
-                        mainClass,
-                        arguments,
-                        List.of("-Xmx256m"),
-                        () -> installed.get().classPath(),
-                        variables)
-                .with(plan.options.jvmOptions);
+                mainClass, arguments, List.of("-Xmx256m"), () -> installed.get().classPath(), variables);
     }
 
     private String controlPlane() {

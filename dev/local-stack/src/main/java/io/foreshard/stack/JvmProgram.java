@@ -28,13 +28,6 @@ record JvmProgram(
                 main.getName(), List.of(arguments), List.of("-Xmx" + heap), JavaProgram::classPath, Map.of());
     }
 
-    /** Returns this program with further options of the JVM, which its own override. */
-    JvmProgram with(List<String> further) {
-        List<String> all = new ArrayList<>(further);
-        all.addAll(options);
-        return new JvmProgram(mainClass, arguments, all, classPath, environment);
-    }
-
     ChildProcess.Spec spec(String name, Path runFolder) {
         List<String> jvm = new ArrayList<>(JavaProgram.SHORT_LIVED);
         jvm.addAll(List.of(

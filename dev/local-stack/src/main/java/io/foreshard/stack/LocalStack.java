@@ -103,7 +103,7 @@ public final class LocalStack implements AutoCloseable {
     /** Starts users' programs; they end with the stack. @return the port of each */
     public List<Integer> start(List<Application> applications) throws InterruptedException {
         List<Component> made = applications.stream()
-                .map(one -> one.on(plan.port(), plan.runFolder, plan.options.jvmOptions))
+                .map(one -> one.on(plan.port(), plan.runFolder))
                 .toList();
         stages.expect(state().components().size() + made.size());
         stages.start(made);

@@ -99,7 +99,8 @@ public record Release(Path project, String command) {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.addAll(List.of("--config", configuration.toString()));
         if (!equals(CURRENT)) {
-            List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+            List<String> options = new ArrayList<>(JavaProgram.SHORT_LIVED);
+            options.add("-Xmx256m");
             return Programs.runApart(JavaProgram.command(options, classPath(), command, arguments));
         }
         StringWriter out = new StringWriter();

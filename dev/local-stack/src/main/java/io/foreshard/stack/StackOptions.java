@@ -43,9 +43,6 @@ public final class StackOptions {
     /** The options of the embedded Flink's JVM, with its heap. They override the stack's own. */
     public List<String> flinkJvmOptions = List.of("-Xmx1g");
 
-    /** Further options of the JVMs of executors, sidecars, the embedded Flink, the proxy and applications. */
-    public List<String> jvmOptions = List.of();
-
     /** Further flags of each member. */
     public Map<String, String> etcdFlags = Map.of();
 

@@ -9,10 +9,16 @@ public final class JavaProgram {
 
     /**
      * The options of a JVM that lives for minutes beside a dozen others. The optimizing compiler would take the time that they need to start. Without it the
-     * default room for compiled code is too small for Flink, and the default metaspace causes several full collections while classes are loaded.
+     * default room for compiled code is too small for Flink, and the default metaspace causes several full collections while classes are loaded. Verifying
+     * the classes is a good part of a start, and the JVMs of the tests themselves and of the archive do that.
      */
     public static final List<String> SHORT_LIVED = List.of(
-            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=128m", "-XX:MetaspaceSize=128m");
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=128m",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private JavaProgram() {}
 

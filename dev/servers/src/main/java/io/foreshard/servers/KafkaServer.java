@@ -218,8 +218,6 @@ public final class KafkaServer extends Server {
     private List<String> java(String heap, boolean optimized, String mainClass, List<?> arguments) {
         List<String> jvm = new ArrayList<>(optimized ? List.of("-XX:+UseSerialGC") : JavaProgram.SHORT_LIVED);
         jvm.addAll(List.of("-Xmx" + heap, "-Djava.awt.headless=true"));
-        // Kafka's classes are not under test, and verifying them is a good part of its start.
-        jvm.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         jvm.add("-Dlog4j2.configurationFile=" + logConfiguration().toUri());
         String classPath = System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath());
         return JavaProgram.command(jvm, classPath, mainClass, arguments);

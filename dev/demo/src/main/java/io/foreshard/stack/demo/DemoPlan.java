@@ -31,10 +31,6 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
     /** A move waits for distant answers most of its time, and a compressed day needs many moves per second. */
     private static final int EXECUTOR_CONCURRENCY = 64;
 
-    /** Loading classes is most of what a start costs, and the tests run the same classes with verification. */
-    private static final List<String> JVM_OPTIONS =
-            List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
-
     private static final Duration ASSUMED_ROUND_TRIP = Duration.ofMillis(100);
 
     private static final List<Region> REGIONS = Stream.of(
@@ -62,7 +58,7 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             stack.flink = options.flink;
             // Items move several times as often as the customers of the shop.
             stack.executors = options.tables ? 1 : 2;
-            stack.jvmOptions = JVM_OPTIONS;
+
             stack.timeScale = new TimeScale(Instant.now(), EVENT_ORIGIN, factor);
             stack.settings.putAll(settings(options, policy, factor));
             stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
