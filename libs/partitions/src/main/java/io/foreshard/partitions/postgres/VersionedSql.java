@@ -126,8 +126,7 @@ public record VersionedSql(Schema schema, List<String> steps, int revision, Stri
                         catalogChecksum());
         return Statements.one(connection, query, row -> {
             int installed = row.getInt("revision");
-            // Functions are installed after the steps, so their presence proves the first one.
-            if (installed < revision || Math.max(1, row.getInt("step")) < steps.size()) {
+            if (installed < revision || row.getInt("step") < steps.size()) {
                 return State.EARLIER;
             }
             if (installed > revision) {
@@ -161,9 +160,10 @@ public record VersionedSql(Schema schema, List<String> steps, int revision, Stri
                 .formatted(recorded("revision"), FIRST_REVISION, functionRows(schema.firstRevisionFunction()));
     }
 
+    /** Functions are installed after the steps, so their presence proves the first one. Repeating it would lock tables that the application's writes use. */
     private String stepExpression() {
-        return "coalesce(%s::integer, (SELECT %s FROM %s), 0)"
-                .formatted(recorded("step"), schema.unrecordedSteps(), tableRow());
+        return "coalesce(%s::integer, (SELECT greatest(%s, least(%s, 1)) FROM %s), 0)"
+                .formatted(recorded("step"), schema.unrecordedSteps(), revisionExpression(), tableRow());
     }
 
     private String recorded(String field) {

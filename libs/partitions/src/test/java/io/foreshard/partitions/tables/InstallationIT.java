@@ -120,6 +120,19 @@ class InstallationIT {
     }
 
     @Test
+    void anUpgradeOfRelease03DoesNotLockTheTablesOfTheFence() throws SQLException {
+        shops.execute(EU, "COMMENT ON TABLE foreshard_tables.table_group IS NULL");
+        try (TableGroupInstallation installation = shops.installation(EU);
+                Connection application = shops.connect(EU)) {
+            Statements.run(application, "BEGIN; LOCK foreshard_tables.owner IN ACCESS SHARE MODE");
+
+            installation.install(Optional.of(EU));
+
+            assertEquals(VersionedSql.State.CURRENT, Scripts.SQL.state(application));
+        }
+    }
+
+    @Test
     void anInstallationKeepsTheFunctionsOfALaterRelease() throws SQLException {
         VersionedSql present = Scripts.SQL;
         VersionedSql later = new VersionedSql(
