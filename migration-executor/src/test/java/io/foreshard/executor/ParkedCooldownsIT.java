@@ -10,6 +10,7 @@ import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.schemas.MigrationEvent;
@@ -91,6 +92,31 @@ class ParkedCooldownsIT {
         assertEquals("REPLACED", awaitEvent(there.getId(), MigrationState.DONE).getCause());
         assertFalse(parked.anyFrom(sourceOf(there), there.getId()::equals));
         assertEquals("value", client.get(item).orElseThrow());
+    }
+
+    @Test
+    void a_move_back_of_a_deleted_item_is_aborted_and_leaves_no_old_copy() {
+        ItemId item = new ItemId("holder", "lock");
+        MigrationRequest there = moveAndPark(item);
+        var unused = client.write(item, new Mutation.Delete(false));
+
+        String back = client.send(client.request(item, sourceOf(there)).build());
+
+        assertEquals("NOTHING_TO_MOVE", awaitEvent(back, MigrationState.ABORTED).getCause());
+        assertFalse(hasOldCopy(there));
+    }
+
+    @Test
+    void an_outdated_move_back_leaves_the_parked_migration_alone() {
+        ItemId item = new ItemId("latecomer", "cart");
+        MigrationRequest there = moveAndPark(item);
+
+        String back = client.send(client.request(item, sourceOf(there))
+                .setExpectedEpoch(there.getExpectedEpoch())
+                .build());
+
+        assertEquals("MAP_CHANGED", awaitEvent(back, MigrationState.REFUSED).getCause());
+        assertTrue(parked.anyFrom(sourceOf(there), there.getId()::equals));
     }
 
     @Test

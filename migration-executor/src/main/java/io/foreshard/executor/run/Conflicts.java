@@ -45,6 +45,10 @@ record Conflicts(
     }
 
     private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
+        if (Conflict.isOutdated(existing, wanted)) {
+            return CompletableFuture.completedFuture(StartResult.mapChanged(
+                    "the item has moved to " + existing.record().target() + " at epoch " + existing.epoch()));
+        }
         // Its end is published first: once the record is gone nobody would do it.
         return observer.onReplaced(existing, wanted.migrationId())
                 .thenCompose(published -> plane.records().removeCooling(existing))

@@ -18,6 +18,11 @@ public enum Conflict {
         return of(existing, wanted, true) == BLOCKED;
     }
 
+    /** Returns whether the request was made for an earlier stay at the same home. It will be refused, so it must not take the place of a migration that has a copy to delete. */
+    public static boolean isOutdated(StoredRecord cooling, MigrationRecord wanted) {
+        return wanted.sourceHome().epoch() < cooling.epoch();
+    }
+
     public static Conflict of(MigrationRecord existing, MigrationRecord wanted, boolean isCleanUpBlocked) {
         if (existing.migrationId().equals(wanted.migrationId())) {
             return REPEATED;

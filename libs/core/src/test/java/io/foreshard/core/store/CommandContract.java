@@ -165,6 +165,24 @@ interface CommandContract extends StoreFixture {
     }
 
     @Test
+    default void aMoveBackThatIsAbortedBeforeItsShadowDeletesTheOldCopy() {
+        ItemId item = itemAt(HERE);
+        write(here(), item, 1, put("one"));
+        Fence fence = new Fence(attempt(), 1);
+        moveUpToCommit(here(), there(), item, fence);
+        done(there(), item, new StoreCommand.Activate(fence));
+        done(here(), item, new StoreCommand.Release(fence, THERE));
+        Refusal redirection = refusal(here().read(item, 1));
+        assertTrue(here().inspect(item).snapshot().isPresent());
+
+        done(here(), item, new Drop(new Fence(attempt(), 1)));
+
+        assertTrue(here().inspect(item).snapshot().isEmpty());
+        assertEquals(redirection, refusal(here().read(item, 1)));
+        assertTrue(there().inspect(item).snapshot().isPresent());
+    }
+
+    @Test
     default void aStoreThatSawNothingOfAnAttemptRecordsItsClosing() {
         ItemId item = itemAt(HERE);
         write(here(), item, 1, put("one"));
