@@ -7,6 +7,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.servers.Programs;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.Release;
 import io.foreshard.stack.StackException;
 import io.foreshard.stack.chaos.CheckedLoad;
 import io.foreshard.stack.chaos.Residency;
@@ -60,6 +61,18 @@ final class TablesAndPolicy implements AutoCloseable {
 
     /** Installs the table group as the release that runs now needs it, and returns when a customer has moved. */
     void reinstall() throws InterruptedException {
+        if (stack.installed().equals(Release.CURRENT)) {
+            requireInstallation();
+        } else {
+            // An earlier release must work with the later functions. Its own installation deadlocks with purchases, so
+            // the manual asks for a quiet moment.
+            awaitMove();
+            shop.whileClosed(this::requireInstallation);
+        }
+        awaitMove();
+    }
+
+    private void requireInstallation() {
         progress.log("foreshard tables install");
         Programs.Result result = install();
         for (int attempt = 1; result.exitCode() != 0 && attempt < INSTALL_ATTEMPTS; attempt++) {
@@ -69,7 +82,6 @@ final class TablesAndPolicy implements AutoCloseable {
         if (result.exitCode() != 0) {
             throw new StackException("foreshard tables install failed: " + result.output());
         }
-        awaitMove();
     }
 
     private Programs.Result install() {
