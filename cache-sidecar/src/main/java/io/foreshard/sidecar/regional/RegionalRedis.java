@@ -38,7 +38,7 @@ final class RegionalRedis implements AutoCloseable {
     /** What stands before the key of an item. */
     static final String PREFIX = CachedCopies.PREFIX;
 
-    /** No command waits longer for its reply, because a slower cache is no gain. */
+    /** A command waits this long for a connection, and as long for its reply, because a slower cache is no gain. */
     static final Duration TIMEOUT = Duration.ofMillis(250);
 
     /** Looking up the address and a TLS handshake can take much longer than a reply, especially in a process that is short of CPU time. */
@@ -73,7 +73,7 @@ final class RegionalRedis implements AutoCloseable {
     }
 
     /**
-     * The values of the reply. Blocks for the timeout at most; never call it on an event loop.
+     * The values of the reply. Blocks for twice the timeout at most; never call it on an event loop.
      *
      * @throws IOException if Redis does not answer, or with an error
      */
