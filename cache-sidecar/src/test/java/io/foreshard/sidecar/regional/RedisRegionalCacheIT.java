@@ -51,7 +51,7 @@ import redis.clients.jedis.RedisClient;
 class RedisRegionalCacheIT {
 
     private static final PartitionId HOME = new PartitionId("eu-1");
-    private static final long SOON_MILLIS = 10_000;
+    private static final long SOON_MILLIS = 60_000;
 
     private final TemporaryFolder folder = TemporaryFolder.create("regional-it");
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +21,10 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
     /** @param prefix starts the folder's name */
     public static TemporaryFolder create(String prefix) {
         return Disk.attempt("create a temporary folder", () -> {
-            String parent = System.getenv().getOrDefault("FORESHARD_TEST_TMPDIR", System.getProperty("java.io.tmpdir"));
-            Path path = Files.createTempDirectory(Path.of(parent), prefix + "-");
+            String parent = Optional.ofNullable(System.getenv("FORESHARD_TEST_TMPDIR"))
+                    .filter(name -> !name.isBlank())
+                    .orElse(System.getProperty("java.io.tmpdir"));
+            Path path = Files.createTempDirectory(Path.of(parent).toAbsolutePath(), prefix + "-");
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx--x--x"));
             return new TemporaryFolder(path);
         });

@@ -41,16 +41,20 @@ class DocumentationTest {
     }
 
     @Test
-void the_index_lists_every_page_of_the_folders() {
-Path docs = ROOT.resolve("docs");
-String index = read(docs.resolve("README.md"));
-List<Path> missing = PAGES.keySet().stream().filter(page -> page.startsWith(docs)).map(docs::relativize).filter(page -> page.getNameCount() > 1 && !index.contains("](" + page + ")")).toList();
+    void the_index_lists_every_page_of_the_folders() {
+        Path docs = ROOT.resolve("docs");
+        String index = read(docs.resolve("README.md"));
+        List<Path> missing = PAGES.keySet().stream()
+                .filter(page -> page.startsWith(docs))
+                .map(docs::relativize)
+                .filter(page -> page.getNameCount() > 1 && !index.contains("](" + page + ")"))
+                .toList();
 
-assertEquals(List.of(), missing, "pages that docs/README.md does not list");
-}
+        assertEquals(List.of(), missing, "pages that docs/README.md does not list");
+    }
 
-@Test
-void classes_exist() {
+    @Test
+    void classes_exist() {
         assertNamed("`([A-Z][a-z0-9]+[A-Z][A-Za-z0-9]*)\\b", SOURCES::containsKey);
         assertNamed("\\bio\\.foreshard\\.[a-z.]+\\.([A-Z]\\w+)", SOURCES::containsKey);
     }

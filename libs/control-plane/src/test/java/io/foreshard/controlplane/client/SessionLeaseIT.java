@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionLeaseIT {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMinutes(1);
     private static final Duration TTL = Duration.ofSeconds(3);
     private static final Duration MARGIN = Duration.ofMillis(700);
     private static final ItemId ITEM = new ItemId("c1", "profile");

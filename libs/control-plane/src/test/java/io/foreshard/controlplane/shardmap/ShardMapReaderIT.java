@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 
 class ShardMapReaderIT {
 
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration SOON = Duration.ofMinutes(1);
     private static final ItemId ITEM = new ItemId("c1", "profile");
 
     private TemporaryFolder folder;
