@@ -29,8 +29,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -101,6 +103,13 @@ public final class Erasures {
                     Json.read(stored, node -> Json.instant(node, "since")));
         }
         return since;
+    }
+
+    /** The customers whose items an erasure has closed. A handover that was reserved for one of them has reached no store, and the erasure removes it. */
+    public Set<String> closedCustomers() {
+        return unfinished().keySet().stream()
+                .filter(customerId -> map.homeOfCustomer(customerId).partition().equals(CLOSED))
+                .collect(Collectors.toSet());
     }
 
     /** Whether a process is changing the home of the customer's future items. */

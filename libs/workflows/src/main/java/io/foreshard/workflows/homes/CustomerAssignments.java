@@ -2,6 +2,7 @@ package io.foreshard.workflows.homes;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.homes.Erasures;
 import io.foreshard.controlplane.homes.Reservations;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,10 +36,12 @@ public final class CustomerAssignments {
 
     private final Reservations reservations;
     private final HomeEffects effects;
+    private final Erasures erasures;
 
     /** @param stores all partitions; they stay the caller's to close */
     public CustomerAssignments(EtcdClient client, Map<PartitionId, ? extends PartitionStore> stores) {
         this.reservations = new Reservations(client);
+        this.erasures = new Erasures(client);
         this.effects = new HomeEffects(reservations, stores);
     }
 
@@ -108,7 +112,8 @@ public final class CustomerAssignments {
     }
 
     /**
-     * Completes what other processes have begun and not ended.
+     * Completes what other processes have begun and not ended. It leaves out customers that are closed for an erasure, which may itself be waiting for
+     * the caller.
      *
      * @throws StoreException if a store did not answer, after all others were tried
      */
@@ -117,7 +122,9 @@ public final class CustomerAssignments {
     }
 
     void completeAll(List<String> customerIds) {
+        Set<String> closed = customerIds.isEmpty() ? Set.of() : erasures.closedCustomers();
         List<HomeChange> changes = customerIds.stream()
+                .filter(customerId -> !closed.contains(customerId))
                 .map(customerId -> HomeChange.begin(customerId, new HomeGoal.Completion()))
                 .toList();
         var unused = run(changes, (customerId, home) -> {});

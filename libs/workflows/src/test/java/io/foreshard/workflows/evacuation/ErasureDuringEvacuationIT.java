@@ -4,10 +4,12 @@ import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.homes.Erasures;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -21,6 +23,7 @@ import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.workflows.erasure.CustomerErasure;
 import io.foreshard.workflows.erasure.ErasurePlan;
+import io.foreshard.workflows.homes.CustomerAssignments;
 import java.net.URI;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -54,6 +57,11 @@ class ErasureDuringEvacuationIT {
             shops.execute(EU, VISIT);
             CustomerErasure overtaken = erase(etcd, stores);
 
+            // A move that was under way leaves a reservation that nobody can complete.
+            assertThrows(
+                    StoreException.class,
+                    () -> new CustomerAssignments(etcd, stores).handOver(CART.customerId(), US, "late"));
+            assertTrue(new Erasures(etcd).isBeingAssigned(CART.customerId()));
             new ControlKeys(etcd).evacuate(EU, "test");
             new RuleHandover(etcd, stores, EU, () -> true)
                     .perform(old -> new DefaultRule(List.of(US), old.epoch()).withTableGroups(Map.of("shop", US)));
