@@ -153,19 +153,12 @@ final class Ledger {
     /** Returns the region that the item has come from, if the record reports the success of a move from another region to this one. */
     private Optional<Region> originOfMoveTo(Region home, PlannerRecord record) {
         if (!(record.value() instanceof MigrationEvent event)
-                || !isSwitchOfHome(event)
+                || !PlannerRecord.isSwitchOfHome(event)
                 || !topology.regionOf(new PartitionId(event.getTargetPartition()))
                         .equals(Optional.of(home))) {
             return Optional.empty();
         }
         return topology.regionOf(new PartitionId(event.getSourcePartition())).filter(source -> !source.equals(home));
-    }
-
-    /** The move of a whole customer has no commit. That of an item is done only after its cooldown, when another job may have booked it. */
-    private static boolean isSwitchOfHome(MigrationEvent event) {
-        return event.getState() == MigrationState.COMMITTED
-                || (event.getState() == MigrationState.DONE
-                        && event.getMigrationId().equals(event.getGroup()));
     }
 
     private LedgerEntry ended(PlannedItem item, Stay stay, RegionPrices prices) {

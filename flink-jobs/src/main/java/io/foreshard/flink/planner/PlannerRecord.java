@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
@@ -60,10 +61,24 @@ record PlannerRecord(SpecificRecord value, String id, String customerId, String 
         if (value instanceof ShardMapChange change) {
             return Observations.home(change.getPartition(), change.getEpoch());
         }
-        if (value instanceof MigrationEvent event && event.getState() == MigrationState.COMMITTED) {
+        if (value instanceof MigrationEvent event && namesHome(event)) {
             return Observations.home(event.getTargetPartition(), event.getEpoch());
         }
         return Optional.empty();
+    }
+
+    /** The move of a whole customer has no commit. That of an item is done only after its cooldown, when another job may have booked it. */
+    static boolean isSwitchOfHome(MigrationEvent event) {
+        return event.getState() == MigrationState.COMMITTED
+                || (event.getState() == MigrationState.DONE
+                        && event.getMigrationId().equals(event.getGroup()));
+    }
+
+    /** A customer whom the planner has sent ends at the target. A drain may take its items out of a partition and leave its home in a third one. */
+    private static boolean namesHome(MigrationEvent event) {
+        return isSwitchOfHome(event)
+                && (event.getState() == MigrationState.COMMITTED
+                        || Trigger.named(event.getTrigger()).followsDemand());
     }
 
     /** Whether the item was accessed and the record names its home: such a record makes an item known. */

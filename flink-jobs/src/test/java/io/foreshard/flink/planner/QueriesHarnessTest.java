@@ -312,6 +312,24 @@ class QueriesHarnessTest {
     }
 
     @Test
+    void aCustomerIsNotRequestedAgainIfTheEndOfItsMoveOvertakesTheMap() throws Exception {
+        ItemId customer = new ItemId(DOC.customerId(), ItemId.WHOLE_CUSTOMER);
+        try (PlacementHarness harness = visit(usedAtHome(DEFAULTS, customer), customer)) {
+            MigrationRequest request = harness.requests().get(0);
+            harness.give(PlannerRecord.of(
+                    MigrationEvent.newBuilder(TestCustomers.event(request, MigrationState.DONE, 9, VISIT))
+                            .setGroup(request.getId())
+                            .setTrigger("RUN")
+                            .build()));
+
+            harness.give(run(customer, "us-east", VISIT, 8));
+
+            assertEquals(List.of(request), harness.requests());
+            assertEquals("us-east", standing(harness, customer).getHomeRegion());
+        }
+    }
+
+    @Test
     void aNewHomeCountsAsAMoveOnlyOnceItsMigrationIsReported() throws Exception {
         try (PlacementHarness asking = visit(usedAtHome(DEFAULTS, DOC), DOC);
                 PlacementHarness harness = usedAtHome(DEFAULTS, DOC)) {
