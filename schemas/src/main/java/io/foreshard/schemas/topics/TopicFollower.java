@@ -93,7 +93,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     private static Map<String, Object> longPolling(Map<String, String> client) {
         Map<String, Object> properties = properties(client);
         properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
-        properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_RECORDS_PER_POLL);
+        properties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_RECORDS_PER_POLL);
         // A client that waits less than Kafka would take every quiet fetch for a failure.
         long wait = Optional.ofNullable(client.get(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG))
                 .map(timeout -> Math.min(Long.parseLong(timeout.strip()) / 2, QUIET_FETCH.toMillis()))
