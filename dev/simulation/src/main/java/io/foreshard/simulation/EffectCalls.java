@@ -98,9 +98,21 @@ final class EffectCalls extends Actor {
                 confirm(deletion, copy, later.get());
             } else {
                 DeletionGuard.objection(deletion, evidence, false, at.ticket())
-                        .ifPresentOrElse(attempt::signal, () -> command(deletion.send(), attempt::signal));
+                        .ifPresentOrElse(attempt::signal, () -> deleteConfirmed(deletion, copy));
             }
         });
+    }
+
+    private void deleteConfirmed(Effect.Delete deletion, Holding copy) {
+        Optional<Effect.Send> first = DeletionGuard.inheritedCleanUp(deletion, copy);
+        if (first.isEmpty()) {
+            command(deletion.send(), attempt::signal);
+            return;
+        }
+        StoreServer to = cluster.store(first.get().partition());
+        Network.Service<CommandOutcome> service =
+                answer -> to.execute(attempt.item, first.get().command(), answer);
+        call(to.node, "inherited clean-up", service, outcome -> command(deletion.send(), attempt::signal));
     }
 
     /**

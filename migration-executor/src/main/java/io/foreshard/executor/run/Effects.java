@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Performs each effect once, and turns every failure into the signal that no answer came. Thread-safe; no method blocks. */
 record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores, Limits limits, InstantSource clock) {
@@ -111,7 +112,14 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
                 .thenCompose(copy -> evidence(deletion, copy, deletion.home(), deletion.ownedSince()))
                 .thenCompose(evidence -> DeletionGuard.objection(deletion, evidence, limits.isPaused(at), at.ticket())
                         .map(CompletableFuture::<Answer>completedFuture)
-                        .orElseGet(() -> answer(send, at.epoch(), at.ticket())));
+                        .orElseGet(() -> deleteConfirmed(deletion, evidence.copy(), at)));
+    }
+
+    private CompletableFuture<Answer> deleteConfirmed(Effect.Delete deletion, Holding copy, Migration at) {
+        Supplier<CompletableFuture<Answer>> command = () -> answer(deletion.send(), at.epoch(), at.ticket());
+        return DeletionGuard.inheritedCleanUp(deletion, copy)
+                .map(first -> execute(first).thenCompose(outcome -> command.get()))
+                .orElseGet(command);
     }
 
     /** Asks a home. The standbys come first: if the home fails over between the two questions, the second one is then answered by the new primary. */

@@ -57,6 +57,22 @@ public final class DeletionGuard {
         return isAtRisk(evidence.copy()) && !confirms(evidence, deletion);
     }
 
+    /**
+     * Returns the command that has to precede a drop to which there is no objection. A move back replaces the migration that would have deleted the old copy
+     * at its target. If it ends before its shadow, the drop does not reach that copy. The command may be refused, if the shadow has arrived after all.
+     */
+    public static Optional<Effect.Send> inheritedCleanUp(Effect.Delete deletion, Holding copy) {
+        Effect.Send drop = deletion.send();
+        boolean isLeftOver =
+                drop.command().kind() == StoreCommand.Kind.DROP && copy.own().role() == Role.RELEASED && copy.hasCopy();
+        return isLeftOver
+                ? Optional.of(new Effect.Send(
+                        drop.item(),
+                        drop.partition(),
+                        new StoreCommand.DeleteReleased(copy.own().fence())))
+                : Optional.empty();
+    }
+
     /** No command deletes what a store owns. The target of an abort may do so, if the item was first written there after the migration had begun. */
     private static boolean isAtRisk(Holding copy) {
         return switch (copy.own().role()) {

@@ -102,7 +102,7 @@ public final class CommandRules {
             case RELEASE -> release(own, (Release) command, same);
             case DELETE_RELEASED -> deleteReleased(own, attempt);
             case THAW -> thaw(own, same);
-            case DROP -> drop(own, heldVersion, same);
+            case DROP -> drop(own, same);
         };
     }
 
@@ -181,11 +181,7 @@ public final class CommandRules {
         return same ? Change.to(before, own.epoch(), Copy.KEEP) : Optional.empty();
     }
 
-    private static Optional<Change> drop(OwnerRecord own, long heldVersion, boolean same) {
-        // A move back replaces the migration that would have deleted this copy, and may end before its shadow.
-        if (own.role() == Role.RELEASED && heldVersion > 0 && !same) {
-            return Change.of(own, Copy.DELETE);
-        }
+    private static Optional<Change> drop(OwnerRecord own, boolean same) {
         boolean isOfAttempt = (own.role() == Role.SHADOW || own.role() == Role.PREPARED) && same;
         return isOfAttempt ? Change.to(Role.RELEASED, own.epoch(), Copy.DELETE) : Change.none(own);
     }

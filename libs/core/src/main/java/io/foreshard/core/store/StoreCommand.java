@@ -137,7 +137,7 @@ public sealed interface StoreCommand {
         }
     }
 
-    /** At the target of an aborted attempt: delete its copy or the old copy of an earlier move, leave RELEASED; closes the attempt. */
+    /** At the target of an aborted attempt: delete the copy, leave RELEASED; closes the attempt. */
     record Drop(Fence fence) implements StoreCommand {
         @Override
         public Kind kind() {

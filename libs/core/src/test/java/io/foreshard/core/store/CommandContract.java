@@ -164,8 +164,9 @@ interface CommandContract extends StoreFixture {
         move(here(), there(), item, new Fence(attempt(), 1));
     }
 
+    /** Executors up to release 0.3 send a drop without asking the home, so it must not reach what may be the last copy. */
     @Test
-    default void aMoveBackThatIsAbortedBeforeItsShadowDeletesTheOldCopy() {
+    default void aDropLeavesTheOldCopyOfAnEarlierMove() {
         ItemId item = itemAt(HERE);
         write(here(), item, 1, put("one"));
         Fence fence = new Fence(attempt(), 1);
@@ -177,7 +178,7 @@ interface CommandContract extends StoreFixture {
 
         done(here(), item, new Drop(new Fence(attempt(), 1)));
 
-        assertTrue(here().inspect(item).snapshot().isEmpty());
+        assertTrue(here().inspect(item).snapshot().isPresent());
         assertEquals(redirection, refusal(here().read(item, 1)));
         assertTrue(there().inspect(item).snapshot().isPresent());
     }

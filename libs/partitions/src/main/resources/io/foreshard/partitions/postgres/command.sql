@@ -118,8 +118,6 @@ BEGIN
         IF role IN ('SHADOW', 'PREPARED') AND v_same THEN
             v_delete := true;
             role := 'RELEASED';
-        ELSIF role = 'RELEASED' AND version > 0 AND NOT v_same THEN
-            v_delete := true;
         END IF;
     END CASE;
     IF NOT v_done THEN

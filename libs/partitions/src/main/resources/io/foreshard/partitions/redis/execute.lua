@@ -75,8 +75,6 @@ elseif command == 'DROP' then
     if (role == 'SHADOW' or role == 'PREPARED') and same then
         become('RELEASED', held.epoch)
         deletes = true
-    elseif role == 'RELEASED' and held.version ~= '0' and not same then
-        deletes = true
     end
     done = true
 end

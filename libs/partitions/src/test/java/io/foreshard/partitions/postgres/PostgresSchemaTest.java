@@ -10,7 +10,7 @@ class PostgresSchemaTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "2 7eb6cbbde8a559ad",
+                "3 2a4f8a0e82e103bd",
                 PostgresSchema.SQL.revision() + " " + PostgresSchema.SQL.checksum(),
                 "raise PostgresSchema.REVISION, and then record both here");
     }

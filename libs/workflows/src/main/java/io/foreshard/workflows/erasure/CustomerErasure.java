@@ -13,7 +13,6 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.store.Fence;
-import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
@@ -111,21 +110,16 @@ public final class CustomerErasure {
             }
         }
         // A migration that has ended has left a fence in both stores. One that has not may still send its first copy.
+        StoreCommand fence = new StoreCommand.Drop(new Fence(closure.epoch(), 0));
         for (MigrationRecord record : migrations()) {
             if (!plan.rule().isOfTables(record.item())) {
                 for (PartitionId partition : List.of(record.sourceHome().partition(), record.target())) {
-                    require(partition, () -> fence(store(partition), record.item()));
+                    require(
+                            partition,
+                            () -> store(partition).execute(record.item(), fence).done());
                 }
             }
         }
-    }
-
-    /** Either command only raises the fence here. A drop would delete an old copy before it is counted, and a thaw is refused for a frozen item. */
-    private boolean fence(AsyncPartitionStore store, ItemId item) {
-        Fence fence = new Fence(closure.epoch(), 0);
-        boolean isOldCopy = store.inspect(item).own().role() == Role.RELEASED;
-        return store.execute(item, isOldCopy ? new StoreCommand.Thaw(fence) : new StoreCommand.Drop(fence))
-                .done();
     }
 
     /** Deletes the customer's items and rows in all stores. */
