@@ -8,6 +8,12 @@ import java.util.Optional;
 /** Decides what a store may do with an item, by the item's role there. All methods are pure functions. */
 public final class OwnerRules {
 
+    /** The home of a customer who is being erased, in the map and in the stores. */
+    public static final PartitionId CLOSED = new PartitionId("closed-for-erasure");
+
+    /** The home that a store names for data which it should own and has lost. Such data are refused until an operator repairs them. */
+    public static final PartitionId IN_DOUBT = new PartitionId("closed-until-reconcile");
+
     private OwnerRules() {}
 
     /**
@@ -105,6 +111,9 @@ public final class OwnerRules {
     private static Optional<Refusal> refusalOfReleased(OwnerRecord effective, long carried) {
         if (effective.successor().isEmpty()) {
             return Optional.of(new Refusal.AskMap());
+        }
+        if (effective.successor().get().equals(IN_DOUBT)) {
+            return Optional.of(new Refusal.Stale(new Home(IN_DOUBT, Math.max(1, effective.epoch()))));
         }
         Home successor = new Home(effective.successor().get(), effective.epoch());
         return Optional.of(carried > effective.epoch() ? new Refusal.NotReady() : new Refusal.Stale(successor));

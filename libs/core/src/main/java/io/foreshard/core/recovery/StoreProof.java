@@ -1,0 +1,34 @@
+package io.foreshard.core.recovery;
+
+import io.foreshard.core.PartitionId;
+import java.util.Optional;
+
+/**
+ * What a store answers when it is asked who it is. Immutable.
+ *
+ * @param partition is empty if the store was never initialized
+ * @param database differs between a database and one that was made from its dump; it is empty for Redis, which cannot show that
+ * @param incarnation changes with every start of the server, and so with every failover
+ */
+public record StoreProof(
+        Optional<PartitionId> partition, String database, String incarnation, Optional<StoreStamp> stamp) {
+
+    /** While this stays the same, the store cannot have been replaced. */
+    public String server() {
+        return incarnation + " " + database;
+    }
+
+    /** Returns the epoch of the stamp, or 0 if there is none. */
+    public long epoch() {
+        return stamp.map(StoreStamp::epoch).orElse(0L);
+    }
+
+    /** Returns whether the stamp was written by another server, or by this one before its latest start. */
+    public boolean hasChangedServer() {
+        return stamp.filter(held -> !held.server().equals(server())).isPresent();
+    }
+
+    public boolean belongsToOtherThan(PartitionId expected) {
+        return partition.filter(held -> !held.equals(expected)).isPresent();
+    }
+}
