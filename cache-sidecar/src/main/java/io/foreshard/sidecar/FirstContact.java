@@ -65,9 +65,12 @@ final class FirstContact {
     }
 
     /** @param patience with those that do not answer */
-    static void initialize(Collection<? extends PartitionStore> stores, DefaultRule rule, Duration patience)
+    static void initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration patience)
             throws InterruptedException {
-        all(stores, patience, store -> store.initialize(rule));
+        all(
+                stores.all().values(),
+                patience,
+                etcdAnswers ? store -> stores.guard(store.id()).initialize(rule) : store -> store.initialize(rule));
     }
 
     private static void all(

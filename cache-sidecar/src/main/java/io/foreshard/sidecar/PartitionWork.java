@@ -6,6 +6,7 @@ import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.changes.ChangePublisher;
+import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,13 +20,15 @@ final class PartitionWork {
     /** Clients cannot use a partition before it is initialized, nor the caches while its change log is late. */
     private static final Backoff RETRIES = Backoff.doubling(PUBLISH_EVERY, Duration.ofMillis(200));
 
+    private final StoreGuard guard;
     private final PartitionStore store;
     private final DefaultRule rule;
     private volatile boolean initialized;
     private long term;
 
-    PartitionWork(PartitionStore store, DefaultRule rule) {
-        this.store = store;
+    PartitionWork(StoreGuard guard, DefaultRule rule) {
+        this.guard = guard;
+        this.store = guard.store();
         this.rule = rule;
     }
 
@@ -37,7 +40,7 @@ final class PartitionWork {
 
     private void initialize() {
         if (!initialized) {
-            store.initialize(rule);
+            guard.initialize(rule);
             initialized = true;
         }
     }

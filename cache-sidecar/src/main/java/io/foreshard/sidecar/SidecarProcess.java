@@ -3,7 +3,6 @@ package io.foreshard.sidecar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.ShardMapConfiguration;
@@ -30,12 +29,10 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.ConfiguredPartitions;
-import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.ProbeResult;
@@ -84,12 +81,10 @@ import io.foreshard.workflows.policies.PolicyTopic;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -145,9 +140,8 @@ final class SidecarProcess implements Service {
                     KafkaException.class,
                     CompletionException.class));
     private final ScheduledExecutorService timer = DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
-    private final Map<PartitionId, AsyncPartitionStore> stores = new TreeMap<>();
-    private final Map<PartitionId, PartitionStore> localStores = new HashMap<>();
-    private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
+    private final SidecarStores partitions;
+    private final Map<PartitionId, AsyncPartitionStore> stores;
     private final Messaging messaging;
     private final PartitionStates states;
     private final EtcdClient etcd;
@@ -179,8 +173,9 @@ final class SidecarProcess implements Service {
                         + "' has no sidecar; expected one of "
                         + configuration.sidecars().keySet() + ", or a section sidecars." + region));
         resources.add(timer::shutdownNow);
-        configuration.partitions().forEach(this::openStore);
         etcd = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), region)));
+        partitions = new SidecarStores(configuration, region, etcd, resources, supervisor);
+        stores = partitions.all();
         map = resources.add(new ShardMapReader(etcd, configuration.shardMap().localEntries()));
         messaging = new Messaging(configuration, region, clock, resources, supervisor);
         states = new PartitionStates(clock);
@@ -190,7 +185,7 @@ final class SidecarProcess implements Service {
         boolean etcdAnswers =
                 FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), FIRST_CONTACT);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
-        FirstContact.initialize(stores.values(), map.rule().orElseThrow(), FIRST_CONTACT);
+        FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, FIRST_CONTACT);
         keyRules = new KeyRuleAgreement(
                 configuration,
                 new KeyRuleRegister(etcd),
@@ -205,7 +200,7 @@ final class SidecarProcess implements Service {
         RegionPolicies policies = new RegionPolicies(region, configuration.controlGroup(), registeredPolicies());
         loops = resources.add(new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors())));
         RegionalCache regional = regional(watermarks);
-        Shadows shadows = resources.add(new Shadows(localStores, homes, policies::allows, metrics.registry()));
+        Shadows shadows = resources.add(new Shadows(partitions.local(), homes, policies::allows, metrics.registry()));
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
         directory = directory(homes, policies);
         listeners = resources.add(
@@ -220,7 +215,7 @@ final class SidecarProcess implements Service {
         publishChanges(map.rule().orElseThrow(), lease);
         supervisor.start(
                 Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
-        readiness = new Readiness(keyRules, lease, policies, plane, watch(watermarks));
+        readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));
         LOG.info("sidecar of {} listens on {}", region, listeners.server().address());
         ready = true;
     }
@@ -236,24 +231,6 @@ final class SidecarProcess implements Service {
 
     private String name() {
         return region + "-" + ProcessHandle.current().pid();
-    }
-
-    private void openStore(PartitionId id, PartitionConfiguration partition) {
-        var options = ConfiguredPartitions.options(configuration, partition, region);
-        AsyncPartitionStore store = resources.add(PartitionStores.open(options));
-        stores.put(id, store);
-        if (topology.regionOf(id).filter(region::equals).isPresent()) {
-            localStores.put(id, store);
-        }
-        Endpoint at = partition.endpointFrom(region);
-        addresses.put(
-                id,
-                new HomeCommands.Address(
-                        partition.region().name(),
-                        at.host(),
-                        at.port(),
-                        partition.database(),
-                        partition.tls().enabled()));
     }
 
     private void serveHealth() {
@@ -308,7 +285,7 @@ final class SidecarProcess implements Service {
         SidecarSettings settings = configuration.sidecar();
         var asking = Homes.Settings.of(
                 settings,
-                localStores.keySet(),
+                partitions.local().keySet(),
                 connectionsPerHome(),
                 firstHomes().restrictedBy(policies),
                 newCustomers(policies));
@@ -321,7 +298,7 @@ final class SidecarProcess implements Service {
         KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
-        return new HomeCommands(keys, homes, addresses, spellings()::of, signUps(policies, homes), report);
+        return new HomeCommands(keys, homes, partitions, spellings()::of, signUps(policies, homes), report);
     }
 
     private String info(List<String> sections) {
@@ -405,9 +382,9 @@ final class SidecarProcess implements Service {
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
     private void publishChanges(DefaultRule rule, SessionLease lease) {
         stores.forEach((id, store) -> {
-            PartitionWork work = new PartitionWork(store, rule);
+            PartitionWork work = new PartitionWork(partitions.guard(id), rule);
             supervisor.start(work.initializing());
-            if (localStores.containsKey(id)) {
+            if (partitions.local().containsKey(id)) {
                 Election election = new Election(etcd, lease, work.publisherName(), name());
                 supervisor.start(work.publishing(election, messaging.changePublisher(store)));
                 BooleanSupplier elected = () -> election.term().isPresent();

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +114,12 @@ final class ModelSidecar implements AutoCloseable {
         plane = new DataPlane(settings, homes, RegionalCache.NONE, shadows, key -> true, timer, clock);
         KeySpace keys = new KeySpace(new KeyRules(settings.keyRules()), Set.of(), acceptsKeys::get);
         HomeCommands directory = new HomeCommands(
-                keys, map, Map.of(), CompletableFuture::completedFuture, map::locate, (key, write, home, micros) -> {});
+                keys,
+                map,
+                partition -> Optional.empty(),
+                CompletableFuture::completedFuture,
+                map::locate,
+                (key, write, home, micros) -> {});
         listeners = new Listeners(
                 settings,
                 configuration.sidecar(EU).orElseThrow(),

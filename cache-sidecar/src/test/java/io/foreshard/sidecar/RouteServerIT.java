@@ -35,6 +35,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -127,9 +128,12 @@ class RouteServerIT implements HomeMap {
         HomeCommands homes = new HomeCommands(
                 new KeySpace(new KeyRules(List.of()), Set.of("shop"), () -> true),
                 this,
-                Map.of(
-                        EU.partition(), new HomeCommands.Address("eu-west", "::1", 5432, "bücher 1", true),
-                        US.partition(), new HomeCommands.Address("us-east", "pg-us", 5432, "shop", false)),
+                partition -> Optional.ofNullable(Map.of(
+                                EU.partition(),
+                                new HomeCommands.Address("eu-west", "::1", 5432, "bücher 1", true),
+                                US.partition(),
+                                new HomeCommands.Address("us-east", "pg-us", 5432, "shop", false))
+                        .get(partition)),
                 item -> CompletableFuture.completedFuture(
                         new ItemId(item.customerId().replaceFirst("^0", ""), "shop")),
                 item -> signUp,

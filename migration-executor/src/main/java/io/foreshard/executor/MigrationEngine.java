@@ -17,16 +17,15 @@ import io.foreshard.executor.run.Parking;
 import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.RunSettings;
 import io.foreshard.executor.run.Stores;
-import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.PartitionStores;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
+import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -70,7 +69,9 @@ final class MigrationEngine {
         this.supervisor = supervisor;
         this.reporter = new MigrationReporter(
                 new MigrationEvents(self.id(), configuration.timeScale()), outbox, metrics, clock);
-        this.stores = resources.add(new Stores(openStores(configuration, self.region()), session::rule, clock));
+        List<StoreGuard> guards = openStores(configuration, session);
+        this.stores = resources.add(new Stores(guards, session::rule, clock));
+        guards.forEach(guard -> guard.start(supervisor));
         stores.tasks().forEach(supervisor::start);
         resources.add(session.plane().lease());
         RunSettings settings = RunSettings.of(configuration, self.incarnation(), self.region());
@@ -96,13 +97,17 @@ final class MigrationEngine {
         metrics.watch(clocks, stores.byPartition().keySet());
     }
 
-    private static List<AsyncPartitionStore> openStores(ForeshardConfiguration configuration, Region region) {
+    private static List<StoreGuard> openStores(ForeshardConfiguration configuration, EtcdSession session) {
+        Region region = session.self().region();
         Duration step = configuration.executor().stepTimeout();
         Duration connect = step.compareTo(MAX_CONNECT) < 0 ? step : MAX_CONNECT;
         var timeouts = new PartitionOptions.Timeouts(connect, step, step.plus(SOCKET_GRACE));
         return configuration.partitions().values().stream()
-                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
-                .map(options -> PartitionStores.open(options.withTimeouts(timeouts)))
+                .map(partition -> new StoreGuard(
+                        partition,
+                        ConfiguredPartitions.options(configuration, partition, region)
+                                .withTimeouts(timeouts),
+                        session.client()))
                 .toList();
     }
 

@@ -101,6 +101,7 @@ final class StartUp {
         Election election = session.election(ShardMapPublisher.ELECTION);
         var status = new StatusPublisher(configuration, engine.stores(), session::controls, election, outbox);
         supervisor.start(status.task());
+        supervisor.start(engine.stores().stamping(session.client(), election));
         supervisor.start(new ObstaclePublisher(session.plane(), engine.runner()).task());
         supervisor.start(new ShardMapPublisher(session.client(), election, outbox, supervisor.ticker()).task());
     }

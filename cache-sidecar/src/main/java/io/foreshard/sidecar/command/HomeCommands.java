@@ -13,6 +13,7 @@ import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ public final class HomeCommands {
 
     private final KeySpace keys;
     private final HomeMap map;
-    private final Map<PartitionId, Address> addresses;
+    private final Partitions partitions;
     private final Spelling spelling;
     private final TableHomes tableHomes;
     private final Report report;
@@ -36,6 +37,17 @@ public final class HomeCommands {
      * @param tls whether Foreshard's services reach it with verified TLS, as applications then should
      */
     public record Address(String region, String host, int port, String database, boolean tls) {}
+
+    /** What applications have to know of the partitions. */
+    @FunctionalInterface
+    public interface Partitions {
+        Optional<Address> addressOf(PartitionId partition);
+
+        /** Returns why an application should not use the server that it has reached, as the rest of a sentence that begins with the partition. */
+        default Optional<String> objectionTo(PartitionId partition, String incarnation) {
+            return Optional.empty();
+        }
+    }
 
     /** Returns an item as the shard map spells it. */
     @FunctionalInterface
@@ -65,13 +77,13 @@ public final class HomeCommands {
     public HomeCommands(
             KeySpace keys,
             HomeMap map,
-            Map<PartitionId, Address> addresses,
+            Partitions partitions,
             Spelling spelling,
             TableHomes tableHomes,
             Report report) {
         this.keys = keys;
         this.map = map;
-        this.addresses = Map.copyOf(addresses);
+        this.partitions = partitions;
         this.spelling = spelling;
         this.tableHomes = tableHomes;
         this.report = report;
@@ -154,7 +166,7 @@ public final class HomeCommands {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("partition", home.partition().name());
         fields.put("epoch", home.epoch());
-        Address address = addresses.get(home.partition());
+        Address address = partitions.addressOf(home.partition()).orElse(null);
         if (address != null) {
             fields.put("region", address.region());
             fields.put("host", address.host());
@@ -172,6 +184,21 @@ public final class HomeCommands {
         ItemId item = item(arguments);
         long minEpoch = arguments.count() > 2 ? arguments.integer(2) : 0;
         return new Plan.Inquiry(() -> locate(item, minEpoch).thenApply(HomeCommands::pairs));
+    }
+
+    Plan server(Arguments arguments) throws CommandException {
+        PartitionId partition;
+        try {
+            partition = new PartitionId(arguments.bytes(1).utf8());
+        } catch (IllegalArgumentException e) {
+            throw new CommandException("ERR expected the name of a partition");
+        }
+        Optional<String> objection =
+                partitions.objectionTo(partition, arguments.bytes(2).utf8());
+        if (objection.isPresent()) {
+            throw new CommandException("TRYAGAIN partition " + partition + " " + objection.get());
+        }
+        return new Plan.Answer(Reply.OK);
     }
 
     private static Reply pairs(Map<String, Object> fields) {

@@ -35,6 +35,12 @@ public final class HomeException extends RuntimeException {
         return new HomeException(Routing.Reason.BROKEN, "ERR " + why);
     }
 
+    /** For an item whose store answers, and is the wrong one or has lost the item. */
+    static HomeException inDoubt(Key key, String why) {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE, "UNAVAILABLE the home of '" + key + "' is in doubt: " + why);
+    }
+
     /** For a question about the home of a customer who has none at present. */
     public static HomeException beingErased() {
         return new HomeException(Routing.Reason.MOVING, "TRYAGAIN the customer is being erased");

@@ -7,11 +7,13 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OwnerRules;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.StoreGate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -314,7 +316,21 @@ public final class Homes implements AutoCloseable {
                 });
     }
 
+    /** Ends a request that only an operator can help. */
+    private void refuse(HomeRequest<?> request, String ofPartition) {
+        String why = "partition " + request.home().partition() + " " + ofPartition;
+        if (request instanceof HomeRequest.Write write && write.unanswered) {
+            giveUp(request, Routing.Reason.UNKNOWN, why);
+        } else {
+            request.result().completeExceptionally(HomeException.inDoubt(request.key(), why));
+        }
+    }
+
     private void onRefusal(HomeRequest<?> request, Refusal refusal) {
+        if (refusal instanceof Refusal.Stale stale && stale.home().partition().equals(OwnerRules.IN_DOUBT)) {
+            refuse(request, "has gone back to a state before it became the home; run foreshard reconcile");
+            return;
+        }
         int attempt = request.nextAttempt();
         Routing.Step step = routing.afterRefusal(refusal, request.home(), attempt, request.elapsedMillis());
         if (attempt == 1 && step instanceof Routing.Step.Repeat next) {
@@ -332,6 +348,10 @@ public final class Homes implements AutoCloseable {
     void onFailure(HomeRequest<?> request, StoreException failure) {
         if (request instanceof HomeRequest.Write write && failure.code().mayHaveHappened()) {
             write.unanswered = true;
+        }
+        if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
+            refuse(request, String.valueOf(closed.getMessage()));
+            return;
         }
         int attempt = request.nextAttempt();
         take(request, routing.afterFailure(failure.code(), attempt, request.elapsedMillis()));

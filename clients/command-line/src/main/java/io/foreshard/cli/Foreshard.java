@@ -14,6 +14,9 @@ import io.foreshard.cli.moves.MigrationsCommand;
 import io.foreshard.cli.moves.RetryCommand;
 import io.foreshard.cli.moves.ReverseCommand;
 import io.foreshard.cli.policy.PolicyCommand;
+import io.foreshard.cli.recovery.ExportCommand;
+import io.foreshard.cli.recovery.ImportCommand;
+import io.foreshard.cli.recovery.ReconcileCommand;
 import io.foreshard.cli.setup.Checkup;
 import io.foreshard.cli.setup.EpochsCommand;
 import io.foreshard.cli.setup.MapCommand;
@@ -54,6 +57,9 @@ import picocli.CommandLine.Command;
             RetryCommand.class,
             CancelCommand.class,
             EraseCommand.class,
+            ReconcileCommand.class,
+            ExportCommand.class,
+            ImportCommand.class,
             ControlCommands.Hold.class,
             ControlCommands.Pause.class,
             ControlCommands.Resume.class,

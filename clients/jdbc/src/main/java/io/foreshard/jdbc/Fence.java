@@ -11,7 +11,13 @@ import org.postgresql.util.ServerErrorMessage;
 /** The function {@code foreshard_tables.enter} of a partition, which admits a transaction to a customer, and its errors. */
 final class Fence {
 
-    private static final String ENTER = "SELECT pg_catalog.pg_is_in_recovery(), foreshard_tables.enter(?, ?)";
+    /** Changes with every start of the server, and differs between its databases. The sidecars ask for the same text. */
+    private static final String INCARNATION =
+            "concat((extract(epoch FROM pg_catalog.pg_postmaster_start_time()) * 1000000)::bigint, '/',"
+                    + " (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()))";
+
+    private static final String ENTER =
+            "SELECT pg_catalog.pg_is_in_recovery(), " + INCARNATION + ", foreshard_tables.enter(?, ?)";
     private static final Set<String> TEMPORARY = Set.of("FS002", "40001", "40P01", "55P03");
     private static final Set<String> NOT_INSTALLED = Set.of("3F000", "42704", "42883");
 
@@ -30,16 +36,18 @@ final class Fence {
      * Begins a transaction and admits it, in one round trip. With autocommit it begins by SQL, so that the driver stays in the mode that the
      * application has chosen.
      */
-    static void enter(Session session, String group, String customer, Wait wait) throws SQLException {
+    static void enter(Session session, Homes homes, String customer, Wait wait) throws SQLException {
         boolean begin = session.driver().getAutoCommit() && session.isIdle();
         try (PreparedStatement enter = session.driver().prepareStatement(begin ? "BEGIN; " + ENTER : ENTER)) {
-            enter.setString(1, group);
+            enter.setString(1, homes.group());
             enter.setString(2, customer);
             wait.running(enter);
             if (!enter.execute()) {
                 boolean unused = enter.getMoreResults();
             }
-            requirePrimary(session, enter.getResultSet());
+            ResultSet entered = enter.getResultSet();
+            requirePrimary(session, entered);
+            homes.requireTrusted(session.location(), entered.getString(2));
         } catch (SQLException e) {
             throw explained(e, session);
         } finally {

@@ -36,6 +36,7 @@ final class Homes implements AutoCloseable {
         }
     });
     private final Map<String, Location> partitions = new ConcurrentHashMap<>();
+    private final Map<String, String> trustedIncarnations = new ConcurrentHashMap<>();
     private final Deque<SidecarConnection> idle = new ConcurrentLinkedDeque<>();
 
     Homes(URI sidecar, String group) {
@@ -75,6 +76,26 @@ final class Homes implements AutoCloseable {
             Location named = partitions.get(successor);
             return named == null ? refused : keep(customer, named.withEpoch(refused.epoch() + 1));
         }
+    }
+
+    /**
+     * Asks the sidecar about a server that is new or has restarted, since it may have been restored to a state in which it admits customers who have left. If
+     * no sidecar can judge that, the server is used: a crash must not need more than the partition itself.
+     */
+    void requireTrusted(Location location, String incarnation) throws SQLException {
+        if (incarnation.equals(trustedIncarnations.get(location.server()))) {
+            return;
+        }
+        try {
+            var unused = call(new String[] {"FORESHARD.SERVER", location.partition(), incarnation});
+        } catch (IOException e) {
+            if (e instanceof SidecarConnection.ErrorReply reply && reply.code().equals("TRYAGAIN")) {
+                throw new SQLTransientConnectionException(
+                        "the sidecar does not trust the server: " + e.getMessage(), "57P03", e);
+            }
+            LOG.debug("the server of partition {} is used unchecked", location.partition(), e);
+        }
+        trustedIncarnations.put(location.server(), incarnation);
     }
 
     private Location keep(String customer, Location home) {

@@ -95,7 +95,7 @@ final class Transactions {
         boolean wasBegun = session != null && hasUnseenWork(session);
         if (session != null && wasBegun) {
             // A rollback would lose that work, so a refusal is the application's to handle.
-            Fence.enter(session, shared.homes().group(), customer, wait);
+            Fence.enter(session, shared.homes(), customer, wait);
         } else {
             session = (Session) Objects.requireNonNull(sessions.atHome(
                     wait, home -> home.within(wait.answerMillis(), same -> admit(home, wait))));
@@ -107,7 +107,7 @@ final class Transactions {
 
     private Session admit(Session session, Wait wait) throws SQLException {
         try {
-            Fence.enter(session, shared.homes().group(), customer, wait);
+            Fence.enter(session, shared.homes(), customer, wait);
             return session;
         } catch (SQLException refused) {
             try {

@@ -23,6 +23,7 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
+import io.foreshard.workflows.recovery.Examination;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -128,6 +129,14 @@ public final class Servers implements AutoCloseable {
     /** @throws OperationException if the configuration has no such partition */
     public AsyncPartitionStore store(PartitionId id) {
         return stores.computeIfAbsent(id, unused -> openStores.add(openStore(configuration, partition(id), from)));
+    }
+
+    /** Examines every store, for a command that would otherwise work on a copy and report success. */
+    public void requireKnownStores() {
+        configuration
+                .partitions()
+                .forEach((id, partition) ->
+                        Examination.of(etcd(), partition, store(id)).requireUsable());
     }
 
     /** Asks a store, which stays open until the question has ended. */

@@ -71,6 +71,15 @@ public interface AsyncPartitionStore extends PartitionStore {
         return Optional.empty();
     }
 
+    Stamps stamps();
+
+    /**
+     * Returns the owner records of the keys, or of a table group. It is empty if that group is not installed here.
+     *
+     * @throws StoreException if the store cannot be asked for that
+     */
+    Optional<OwnerRecords> records(Optional<String> group);
+
     ItemErasure itemErasure();
 
     /** Empty if this kind of store cannot hold tables. */

@@ -79,6 +79,21 @@ public record PartitionOptions(
                 id, kind, host, port, database, newUser, newPassword, tls, maximumConnections, timeouts, retryWindow);
     }
 
+    public PartitionOptions withAddress(String newHost, int newPort, String newDatabase) {
+        return new PartitionOptions(
+                id,
+                kind,
+                newHost,
+                newPort,
+                newDatabase,
+                user,
+                password,
+                tls,
+                maximumConnections,
+                timeouts,
+                retryWindow);
+    }
+
     public PartitionOptions withTls(TlsConfiguration newTls) {
         return new PartitionOptions(
                 id, kind, host, port, database, user, password, newTls, maximumConnections, timeouts, retryWindow);

@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Task;
+import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -20,6 +21,7 @@ final class StoreKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreKeeper.class);
 
+    private final StoreGuard guard;
     private final AsyncPartitionStore store;
     private final Supplier<Optional<DefaultRule>> rule;
     private final InstantSource clock;
@@ -27,8 +29,9 @@ final class StoreKeeper {
     private volatile long initializedFor;
     private volatile StoreStatus status;
 
-    StoreKeeper(AsyncPartitionStore store, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
-        this.store = store;
+    StoreKeeper(StoreGuard guard, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
+        this.guard = guard;
+        this.store = guard.store();
         this.rule = rule;
         this.clock = clock;
         this.status = StoreStatus.unknown(store.id());
@@ -67,7 +70,7 @@ final class StoreKeeper {
 
     private void initialize(DefaultRule current) {
         if (current.epoch() > initializedFor) {
-            store.initialize(current);
+            guard.initialize(current);
             initializedFor = current.epoch();
             LOG.info("partition {} is ready under the rule of epoch {}", store.id(), current.epoch());
         }

@@ -1,12 +1,15 @@
 package io.foreshard.executor.run;
 
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
+import io.foreshard.workflows.recovery.Stamper;
+import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,15 +25,20 @@ public final class Stores implements AutoCloseable {
     public static final Duration PROBE_EVERY = Duration.ofSeconds(2);
 
     private final Map<PartitionId, StoreKeeper> keepers = new TreeMap<>();
+    private final List<StoreGuard> guards;
 
     /**
      * @param rule the default rule as far as it is known
      */
-    public Stores(Collection<AsyncPartitionStore> stores, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
-        for (AsyncPartitionStore store : stores) {
-            StoreKeeper keeper = new StoreKeeper(store, rule, clock);
-            keepers.put(store.id(), keeper);
-        }
+    public Stores(List<StoreGuard> guards, Supplier<Optional<DefaultRule>> rule, InstantSource clock) {
+        this.guards = List.copyOf(guards);
+        guards.forEach(guard -> keepers.put(guard.store().id(), new StoreKeeper(guard, rule, clock)));
+    }
+
+    /** Returns the task that renews the stamps of the stores while this executor is elected. */
+    public Task stamping(EtcdClient etcd, Leadership election) {
+        return new Stamper(etcd, guards, partition -> status(partition).reachable(), InstantSource.system())
+                .task(election);
     }
 
     /** Returns the tasks that initialize and probe the stores. */

@@ -1,6 +1,7 @@
 package io.foreshard.cli.erase;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.Confirmation;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.core.ItemId;
@@ -10,10 +11,6 @@ import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.Servers;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.erasure.ErasurePlan;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,15 +110,7 @@ public final class EraseCommand extends DeploymentCommand {
 
     private void confirm(ErasurePlan plan) {
         err().println(VisibleText.of(consequences(plan)));
-        err().print("Type the customer's id to continue: ");
-        err().flush();
-        String answer;
-        try {
-            answer = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();
-        } catch (IOException e) {
-            throw new CommandFailure("nothing was changed: the answer cannot be read; --yes erases without asking", e);
-        }
-        if (!customer.equals(answer)) {
+        if (!Confirmation.isGiven(err(), "Type the customer's id to continue: ", customer)) {
             throw new CommandFailure(
                     "nothing was changed: that was not the customer's id; --yes erases without asking");
         }

@@ -49,6 +49,7 @@ final class ErasureRun {
     ErasurePlan plan() {
         configuration.caches().values().forEach(servers::askCache);
         topics.requireAll();
+        servers.requireKnownStores();
         return ErasurePlan.of(customer, servers.etcd(), stores);
     }
 

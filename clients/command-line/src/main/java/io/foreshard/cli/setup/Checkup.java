@@ -11,15 +11,18 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.recovery.Trust;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.status.ServerChecks;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicCreation;
+import io.foreshard.workflows.recovery.Examination;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,10 +96,11 @@ public abstract class Checkup extends DeploymentCommand {
             policies(new KnownPolicies(servers));
         }
         for (PartitionConfiguration partition : configuration.partitions().values()) {
-            attempt("partition " + partition.id(), () -> {
-                prepare(servers.store(partition.id()), setup);
-                return checks.partition(partition);
-            });
+            attempt(
+                    "partition " + partition.id(),
+                    () -> create
+                            ? initialize(partition, setup, checks)
+                            : check(partition, servers.store(partition.id()), checks));
         }
         configuration.caches().forEach((region, cache) -> attempt("cache of " + region, () -> servers.askCache(cache)));
     }
@@ -159,14 +163,27 @@ public abstract class Checkup extends DeploymentCommand {
         return found;
     }
 
-    private void prepare(PartitionStore store, RuleSetup setup) {
-        if (!create) {
-            store.warnings().forEach(warning -> out().println("WARNING partition " + store.id() + ": it " + warning));
-        } else if (rule == null) {
+    private String check(PartitionConfiguration partition, PartitionStore store, ServerChecks checks) {
+        Stream.concat(store.warnings().stream(), checks.lostWrites(store.id()).stream())
+                .forEach(warning -> out().println("WARNING partition " + store.id() + ": it " + warning));
+        return checks.partition(partition);
+    }
+
+    private String initialize(PartitionConfiguration partition, RuleSetup setup, ServerChecks checks) {
+        if (rule == null) {
             throw new CommandFailure("not initialized: etcd gave no rule");
-        } else {
-            setup.initialize(store, rule);
         }
+        AsyncPartitionStore store = setup.servers().store(partition.id());
+        Examination examination = Examination.of(setup.servers().etcd(), partition, store);
+        if (examination.proof().partition().isPresent()) {
+            examination.requireUsable();
+        }
+        setup.initialize(store, rule);
+        if (examination.trust() != Trust.CURRENT && examination.trust() != Trust.RESTARTED) {
+            out().println("WARNING partition " + store.id()
+                    + ": it is older or newer than etcd assumes; run foreshard reconcile");
+        }
+        return checks.contents(partition, store);
     }
 
     private String topics(Admin admin, ServerChecks checks) {

@@ -3,8 +3,7 @@ package io.foreshard.cli.setup;
 import io.foreshard.cli.CommandGroup;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.KeyNotes;
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.cli.recovery.MapRestore;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.MapEntry;
@@ -13,9 +12,7 @@ import io.foreshard.controlplane.shardmap.ShardMapChange;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.operations.OperationsJson;
-import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.VisibleText;
-import io.foreshard.workflows.homes.MapRestoration;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,22 +117,9 @@ public final class MapCommand extends CommandGroup {
             name = "restore",
             mixinStandardHelpOptions = true,
             description =
-                    "After etcd was restored from a backup, and while no executor runs: takes over what the stores"
-                            + " know of later moves, and makes new epochs higher than theirs.")
+                    "After etcd was restored from a backup: takes over what the stores know of later moves, and makes new epochs higher than theirs. foreshard reconcile --repair includes this.")
     void restore(@Mixin Deployment deployment) {
-        PrintWriter err = spec.commandLine().getErr();
-        ForeshardConfiguration configuration = deployment.configuration();
-        try (EtcdClient client = deployment.etcd()) {
-            MapRestoration restoration = new MapRestoration(client);
-            for (PartitionConfiguration partition : configuration.partitions().values()) {
-                try (AsyncPartitionStore store = deployment.store(partition)) {
-                    long entered = restoration.takeOver(
-                            store, seen -> err.println(partition.id() + ": " + seen + " items looked at"));
-                    out().println(partition.id() + ": " + entered + " entries were missing or outdated");
-                }
-            }
-            out().println("the lowest epoch to come is " + restoration.raiseEpochs());
-        }
+        MapRestore.run(deployment, out(), spec.commandLine().getErr());
     }
 
     private PrintWriter out() {

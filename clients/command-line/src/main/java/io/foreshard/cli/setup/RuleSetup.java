@@ -45,7 +45,7 @@ record RuleSetup(Servers servers, PrintWriter out) {
         if (newest.isPresent()) {
             DefaultRule restored = map.restoreRule(newest.get());
             out.println("CHANGED etcd: it had no default rule and has that of the stores now; it still lacks the"
-                    + " shard map, so stop the executors and run 'foreshard map restore'");
+                    + " shard map, so run 'foreshard reconcile --repair'");
             return restored;
         }
         if (!failures.isEmpty() || !held.isEmpty()) {

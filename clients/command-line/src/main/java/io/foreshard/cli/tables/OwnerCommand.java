@@ -3,29 +3,20 @@ package io.foreshard.cli.tables;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.PartitionConfiguration;
-import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
-import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding;
 import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.VisibleText;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** A command that works as the owner of the tables, in every partition that can hold them. */
@@ -34,34 +25,16 @@ abstract class OwnerCommand extends DeploymentCommand {
     @Parameters(paramLabel = "GROUP", description = "Name of a table group in the configuration")
     private String group = "";
 
-    @Option(
-            names = "--user",
-            paramLabel = "ROLE",
-            description = "Role that owns the tables; default: the one that the configuration names for the partition")
-    private @Nullable String user;
-
-    @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password of --user")
-    private @Nullable Path passwordFile;
+    @Mixin
+    private TableOwner owner = new TableOwner();
 
     void forEachPartition(BiConsumer<PartitionId, TableGroupInstallation> work) {
         withPartitions(all -> all.forEach(work));
     }
 
     void withPartitions(Consumer<Map<PartitionId, TableGroupInstallation>> work) {
-        ForeshardConfiguration configuration = deployment.configuration();
-        TableGroupConfiguration tables = withOtherGroupsStaying(configuration, group(configuration, group));
-        Map<PartitionId, TableGroupInstallation> all = new LinkedHashMap<>();
-        try {
-            for (PartitionConfiguration partition : partitions(configuration)) {
-                PartitionOptions options = deployment.options(partition);
-                PartitionOptions asOwner =
-                        user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
-                all.put(partition.id(), new TableGroupInstallation(asOwner, tables, mover(partition)));
-            }
-            work.accept(all);
-        } finally {
-            all.values().forEach(TableGroupInstallation::close);
-        }
+        owner.withPartitions(
+                deployment, group, deployment.configuration().partitions().keySet(), work);
     }
 
     /** Separates a sequence and prints the result. */
@@ -76,21 +49,6 @@ abstract class OwnerCommand extends DeploymentCommand {
                         separation.step(),
                         separation.floor(),
                         separation.numbersLeft());
-    }
-
-    /** A table of another group was not forgotten, although it may have the same key column. */
-    private static TableGroupConfiguration withOtherGroupsStaying(
-            ForeshardConfiguration configuration, TableGroupConfiguration group) {
-        Stream<String> others = configuration.tables().values().stream()
-                .filter(other -> !other.name().equals(group.name()))
-                .flatMap(other -> other.tables().stream())
-                .map(GroupedTable::name);
-        return new TableGroupConfiguration(
-                group.name(),
-                group.key(),
-                group.tables(),
-                Stream.concat(group.stay().stream(), others).toList(),
-                group.shared());
     }
 
     /** Prints all findings, and whether none of them blocks. */
@@ -124,13 +82,5 @@ abstract class OwnerCommand extends DeploymentCommand {
     /** PostgreSQL's clients take the name of the system's user if they are given none. */
     static String mover(PartitionConfiguration partition) {
         return partition.user().orElseGet(() -> System.getProperty("user.name"));
-    }
-
-    private static Optional<Secret> password(@Nullable Path file) {
-        try {
-            return file == null ? Optional.empty() : Optional.of(Secret.inFile(file));
-        } catch (IOException e) {
-            throw new CommandFailure("cannot read --password-file " + file + ": " + e.getMessage());
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.controlplane.client;
 
 import com.google.common.base.Strings;
+import com.google.common.hash.Hashing;
 import io.etcd.jetcd.ByteSequence;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.core.ItemId;
@@ -10,6 +11,7 @@ import io.foreshard.core.migration.MigrationRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Names of the keys. An item or customer is the rest of its key, verbatim, so any UTF-8 survives. */
@@ -80,6 +82,29 @@ public record Keys(String prefix) {
 
     public String erasure(String customerId) {
         return erasures() + customerId;
+    }
+
+    /**
+     * Marks a complete erasure, so that it can be repeated in a store that returns from a backup. The key holds a digest, since it stays for good.
+     *
+     * @param group is empty for the customer's keys
+     */
+    public String erased(String customerId, Optional<String> group) {
+        return prefix + "/erased/"
+                + Hashing.sha256().hashString(customerId + ":" + group.orElse(""), StandardCharsets.UTF_8);
+    }
+
+    public String stamps() {
+        return prefix + "/stamps";
+    }
+
+    public String setbacks() {
+        return prefix + "/setback/";
+    }
+
+    /** Is written whenever a repair needs an epoch. */
+    public String repair() {
+        return prefix + "/repair";
     }
 
     public String ruleHandovers() {

@@ -23,6 +23,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.store.OwnerRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +46,7 @@ import java.util.stream.Stream;
 public final class Erasures {
 
     /** The home of a customer who is being erased, in the map and in the stores. */
-    public static final PartitionId CLOSED = new PartitionId("closed-for-erasure");
+    public static final PartitionId CLOSED = OwnerRules.CLOSED;
 
     /** By default etcd takes 128 operations in a transaction. */
     private static final int KEYS_PER_TRANSACTION = 100;
@@ -110,6 +111,17 @@ public final class Erasures {
         return unfinished().keySet().stream()
                 .filter(customerId -> map.homeOfCustomer(customerId).partition().equals(CLOSED))
                 .collect(Collectors.toSet());
+    }
+
+    /**
+     * Returns the epoch of the customer's latest complete erasure, or 0.
+     *
+     * @param group is empty for the customer's keys
+     */
+    public long erasedAt(String customerId, Optional<String> group) {
+        return client.find(keys.erased(customerId, group))
+                .map(mark -> Json.number(mark, "epoch"))
+                .orElse(0L);
     }
 
     /** Whether a process is changing the home of the customer's future items. */
@@ -186,6 +198,11 @@ public final class Erasures {
             compares.add(Ops.unchanged(keys.evacuate(home), 0));
             changes.add(Ops.put(key, MapCodec.encode(closure.reopened(home))));
         });
+        ByteSequence mark = Json.of("epoch", closure.epoch());
+        scope.items().ifPresent(home -> changes.add(Ops.put(keys.erased(scope.customerId(), Optional.empty()), mark)));
+        scope.groups()
+                .keySet()
+                .forEach(group -> changes.add(Ops.put(keys.erased(scope.customerId(), Optional.of(group)), mark)));
         // A handover that was reserved meanwhile starts from the closed home, and has reached no store.
         scope.items().ifPresent(home -> changes.add(Ops.delete(keys.assignment(scope.customerId()))));
         long unused = change(scope.customerId(), compares, changes);

@@ -11,6 +11,7 @@ import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.shardmap.EpochBase;
 import io.foreshard.controlplane.shardmap.MapCodec;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
@@ -159,10 +160,35 @@ public final class Evacuations {
 
     /** Whether a customer's home is being changed to or from this partition. */
     public boolean isBeingAssigned(PartitionId partition) {
+        return !assignmentsOf(partition).isEmpty();
+    }
+
+    /** Removes what waits for a partition that is lost: its exit from the default rule, and the changes of homes from or to it. */
+    public void abandon(PartitionId partition) {
+        for (KeyValue stored : Iterables.concat(assignmentsOf(partition), assignmentsFrom(partition))) {
+            String key = Keys.text(stored.getKey());
+            client.change("remove " + key, List.of(Ops.unchanged(key, stored.getModRevision())), Ops.delete(key));
+        }
+        endHandover(partition);
+        forgetProgress(partition);
+    }
+
+    /** An assignment does not name the home that it starts from, which is that of the map. */
+    private List<KeyValue> assignmentsFrom(PartitionId partition) {
+        ShardMap map = new ShardMap(client);
         return client.list(keys.assignments()).stream()
-                .anyMatch(stored -> Json.read(
+                .filter(stored -> map.homeOfCustomer(Keys.afterBucket(Keys.text(stored.getKey()), keys.assignments()))
+                        .partition()
+                        .equals(partition))
+                .toList();
+    }
+
+    private List<KeyValue> assignmentsOf(PartitionId partition) {
+        return client.list(keys.assignments()).stream()
+                .filter(stored -> Json.read(
                         stored,
                         node -> Stream.of("home", "from", "to")
-                                .anyMatch(field -> node.path(field).asText().equals(partition.name()))));
+                                .anyMatch(field -> node.path(field).asText().equals(partition.name()))))
+                .toList();
     }
 }

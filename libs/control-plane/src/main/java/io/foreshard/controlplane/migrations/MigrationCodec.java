@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Values of the migration records. Times are milliseconds since 1970. */
-final class MigrationCodec {
+public final class MigrationCodec {
 
     private MigrationCodec() {}
 
@@ -81,7 +81,7 @@ final class MigrationCodec {
         return node;
     }
 
-    static StoredRecord decode(KeyValue stored) {
+    public static StoredRecord decode(KeyValue stored) {
         return Json.read(stored, node -> {
             long epoch = node.has("epoch")
                     ? Json.number(node, "epoch")

@@ -59,17 +59,22 @@ public final class ShardMap {
     }
 
     /**
-     * Gives an etcd without a default rule the one that the stores hold, and makes all epochs to come higher than that rule's. The rule keeps its epoch,
+     * Gives etcd the rule that the stores hold, if it has none or an earlier one, and makes all epochs to come higher than that rule's. The rule keeps its epoch,
      * unless another process writes to etcd at the same moment, which raises it a little.
      *
      * @return the rule in force
      */
     public DefaultRule restoreRule(DefaultRule held) {
+        Optional<KeyValue> present = client.find(keys.rule());
+        if (present.isPresent() && MapCodec.rule(present.get()).epoch() >= held.epoch()) {
+            return MapCodec.rule(present.get());
+        }
         var unused = new EpochFloor(client).raise(held.epoch());
         long base = held.epoch() - (client.revision() + 1);
         client.change(
                 "restore the default rule",
-                List.of(Ops.unchanged(keys.rule(), 0)),
+                List.of(Ops.unchanged(
+                        keys.rule(), present.map(KeyValue::getModRevision).orElse(0L))),
                 Ops.put(keys.rule(), MapCodec.encodeRule(held, base)));
         return rule().orElseThrow(this::noRule);
     }

@@ -3,15 +3,25 @@ package io.foreshard.operations.status;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdCheck;
+import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.KnownStores;
+import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.TopicCreation;
+import io.foreshard.workflows.recovery.Auditor;
+import io.foreshard.workflows.recovery.Examination;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +38,8 @@ public final class ServerChecks {
 
     private final Servers servers;
     private final ForeshardConfiguration configuration;
+    private volatile boolean etcdHasAnswered;
+    private volatile boolean etcdHasFailed;
 
     public ServerChecks(Servers servers) {
         this.servers = servers;
@@ -93,7 +105,14 @@ public final class ServerChecks {
 
     /** Requires that etcd takes writes and holds the default rule. */
     public String etcd() {
-        Optional<DefaultRule> rule = new ShardMap(servers.etcd()).rule();
+        Optional<DefaultRule> rule;
+        try {
+            rule = new ShardMap(servers.etcd()).rule();
+        } catch (ControlPlaneException e) {
+            etcdHasFailed = true;
+            throw e;
+        }
+        etcdHasAnswered = true;
         List<String> alarms = new EtcdCheck(servers.etcd()).alarms();
         if (!alarms.isEmpty()) {
             throw OperationException.refused(String.join("; ", alarms));
@@ -102,8 +121,62 @@ public final class ServerChecks {
                 .orElseThrow(() -> OperationException.refused("holds no default rule; run foreshard init"));
     }
 
+    /** Requires that the store is the known one, and has lost no move. */
     public String partition(PartitionConfiguration partition) {
+        return servers.ask(partition.id(), store -> {
+            boolean isCompared = unlessEtcdFails(() -> {
+                        requireTrusted(partition, store);
+                        return Optional.of(true);
+                    })
+                    .isPresent();
+            if (!isCompared) {
+                new Examination(partition, store.stamps().prove(), KnownStores.NONE).requireUsable();
+            }
+            return contents(partition, store) + (isCompared ? "" : "; without etcd, its age is not known");
+        });
+    }
+
+    /** Requires only that the store answers. */
+    public String contents(PartitionConfiguration partition, PartitionStore store) {
         return partition.kind() + " at " + partition.endpointFrom(servers.from()) + " holds "
-                + servers.ask(partition.id(), store -> store.size()).items() + " items";
+                + store.size().items() + " items";
+    }
+
+    /** A failure of etcd has a row of its own, and is not waited for again. */
+    private <T> Optional<T> unlessEtcdFails(Supplier<Optional<T>> question) {
+        try {
+            return etcdHasFailed ? Optional.empty() : question.get();
+        } catch (ControlPlaneException e) {
+            if (etcdHasAnswered) {
+                throw e;
+            }
+            etcdHasFailed = true;
+            return Optional.empty();
+        }
+    }
+
+    private void requireTrusted(PartitionConfiguration partition, AsyncPartitionStore store) {
+        Examination examination = Examination.of(servers.etcd(), partition, store);
+        examination.requireUsable();
+        if (examination.trust() == Trust.AHEAD_OF_ETCD) {
+            throw OperationException.refused("is newer than etcd, which was restored or lost; run foreshard reconcile");
+        }
+        // The services note a setback before they correct it, so the note is read last.
+        boolean isUnnoticed =
+                examination.trust().needsAudit() && Auditor.hasLostMoves(servers.etcd(), store, examination);
+        Optional<Setbacks.Setback> setback = isUnnoticed
+                ? Optional.of(examination.setback(Instant.now(), true))
+                : new Setbacks(servers.etcd()).of(partition.id()).filter(Setbacks.Setback::hasLostMoves);
+        if (setback.isPresent()) {
+            throw OperationException.refused(setback.get().describe() + ", moves among them; run foreshard reconcile");
+        }
+    }
+
+    /** Returns a warning if the store has lost writes and no move, so that all its customers are served. */
+    public Optional<String> lostWrites(PartitionId partition) {
+        return unlessEtcdFails(() -> new Setbacks(servers.etcd()).of(partition))
+                .filter(setback -> !setback.hasLostMoves())
+                .map(setback -> setback.describe()
+                        + "; it has lost no move, and foreshard reconcile --repair ends this warning");
     }
 }

@@ -99,7 +99,11 @@ public record StatusSurvey(
         answers.add(askServer(Kind.KAFKA, "kafka", checks::kafka));
         answers.add(askServer(Kind.ETCD, "etcd", checks::etcd));
         for (PartitionConfiguration partition : configuration.partitions().values()) {
-            answers.add(askServer(Kind.PARTITION, "partition " + partition.id(), () -> checks.partition(partition)));
+            answers.add(askServer(
+                    Kind.PARTITION,
+                    "partition " + partition.id(),
+                    () -> checks.partition(partition),
+                    () -> checks.lostWrites(partition.id())));
         }
         for (CacheConfiguration cache : configuration.caches().values()) {
             answers.add(askServer(Kind.CACHE, "cache of " + cache.region(), () -> servers.askCache(cache)));
@@ -112,9 +116,16 @@ public record StatusSurvey(
     }
 
     private Answer<Part> askServer(Kind kind, String name, Supplier<String> check) {
+        return askServer(kind, name, check, Optional::empty);
+    }
+
+    private Answer<Part> askServer(Kind kind, String name, Supplier<String> check, Supplier<Optional<String>> warning) {
         return Answer.ask(threads, () -> {
             try {
-                return new Part(kind, name, Health.OK, check.get());
+                Part works = new Part(kind, name, Health.OK, check.get());
+                return warning.get()
+                        .map(text -> new Part(kind, name, Health.WARNING, text))
+                        .orElse(works);
             } catch (RuntimeException e) {
                 String why = OperationException.describe(e);
                 return NoAnswer.explains(e) ? unknown(kind, name, why) : new Part(kind, name, Health.FAILED, why);

@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.StoreGate;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class KnownRule {
 
     private final PartitionOptions options;
+    private final Optional<StoreGate> gate;
     private final Supplier<DefaultRule> reader;
     private volatile @Nullable DefaultRule known;
 
     /** @param reader asks the store */
-    public KnownRule(PartitionOptions options, Supplier<DefaultRule> reader) {
+    public KnownRule(PartitionOptions options, Optional<StoreGate> gate, Supplier<DefaultRule> reader) {
+        this.gate = gate;
         this.options = options;
         this.reader = reader;
     }
@@ -38,6 +41,8 @@ public final class KnownRule {
     public DefaultRule get() {
         DefaultRule rule = known;
         if (rule == null) {
+            gate.ifPresent(StoreGate::requireOpen); // that is the better explanation
+
             throw options.failure(Code.UNREACHABLE, "was not reached yet since this process started", null);
         }
         return rule;

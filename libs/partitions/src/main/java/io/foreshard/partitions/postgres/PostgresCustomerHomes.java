@@ -49,7 +49,12 @@ final class PostgresCustomerHomes {
                 customers,
                 ordered.values().stream().map(home -> home.partition().name()).toArray(String[]::new),
                 ordered.values().stream().mapToLong(Home::epoch).toArray());
-        return Optional.of(Statements.list(
+        return Optional.of(homes(connection, customers));
+    }
+
+    /** @param customers an array of their ids' bytes */
+    static Map<String, Home> homes(Connection connection, Object customers) throws SQLException {
+        return Statements.list(
                         connection,
                         HOMES,
                         row -> Map.entry(
@@ -57,6 +62,6 @@ final class PostgresCustomerHomes {
                                 new Home(new PartitionId(row.getString("home")), row.getLong("epoch"))),
                         customers)
                 .stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

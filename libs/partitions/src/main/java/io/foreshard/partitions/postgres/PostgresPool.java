@@ -2,25 +2,23 @@ package io.foreshard.partitions.postgres;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.HikariPoolMXBean;
-import com.zaxxer.hikari.util.Credentials;
 import io.foreshard.configuration.Endpoint;
-import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.tls.TlsSockets;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
+import java.util.Optional;
 import org.postgresql.PGConnection;
 
 /** Connections to one PostgreSQL, and one statement on one of them. Thread-safe. */
@@ -63,14 +61,26 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     private final PartitionOptions options;
+    private final Optional<StoreGate> gate;
+    private final ProvenConnections connections;
     private final HikariDataSource pool;
 
     public PostgresPool(PartitionOptions options) {
+        this(options, Optional.empty());
+    }
+
+    PostgresPool(PartitionOptions options, Optional<StoreGate> gate) {
         this.options = options;
+        this.gate = gate;
         if (System.getProperty(ALIVE_BYPASS) == null) {
             System.setProperty(ALIVE_BYPASS, Long.toString(ALIVE_BYPASS_WINDOW.toMillis()));
         }
-        this.pool = new HikariDataSource(configuration(options));
+        HikariConfig configuration = configuration(options);
+        this.connections = new ProvenConnections(
+                options, configuration.getJdbcUrl(), configuration.getDataSourceProperties(), gate);
+        configuration.setDataSource(connections);
+        this.pool = new HikariDataSource(configuration);
+        connections.onOtherServer(pool.getHikariPoolMXBean()::softEvictConnections);
     }
 
     /** Reads, on a second connection if the first is dead. */
@@ -184,8 +194,7 @@ public final class PostgresPool implements AutoCloseable {
             unanswered = !reads && !standby;
         }
         // The server went away meanwhile: what idles in the pool is as dead as this one was.
-        HikariPoolMXBean connections = pool.getHikariPoolMXBean();
-        connections.softEvictConnections();
+        pool.getHikariPoolMXBean().softEvictConnections();
         try {
             return once(work);
         } catch (SQLException second) {
@@ -207,13 +216,8 @@ public final class PostgresPool implements AutoCloseable {
      * middle of a COPY.
      */
     public Connection bulkConnection() {
-        Properties properties = new Properties();
-        properties.putAll(pool.getDataSourceProperties());
-        properties.setProperty("socketTimeout", seconds(BULK_TIMEOUT));
-        options.user().ifPresent(user -> properties.setProperty("user", user));
-        options.password().ifPresent(password -> properties.setProperty("password", password.value()));
         try {
-            Connection connection = DriverManager.getConnection(pool.getJdbcUrl(), properties);
+            Connection connection = passed(connections.open(Map.of("socketTimeout", seconds(BULK_TIMEOUT))));
             try (Statement statement = connection.createStatement()) {
                 statement.execute(pool.getConnectionInitSql() + "; " + BULK_SETTINGS);
                 return connection;
@@ -226,9 +230,29 @@ public final class PostgresPool implements AutoCloseable {
         }
     }
 
+    /** Runs a transaction about all rows of a customer, which may take minutes. */
+    public <T> T inLongTransaction(Work<T> work) {
+        try (Connection connection = bulkConnection()) {
+            return transaction(connection, work);
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(options, false, e);
+        }
+    }
+
+    /** Opening this very connection may have closed the gate. */
+    private Connection passed(Connection connection) throws SQLException {
+        try {
+            gate.ifPresent(StoreGate::requireOpen);
+            return connection;
+        } catch (StoreException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
     Connection connection() {
         try {
-            return pool.getConnection();
+            return passed(pool.getConnection());
         } catch (SQLException e) {
             throw PostgresFailures.connecting(options, e);
         }
@@ -251,9 +275,6 @@ public final class PostgresPool implements AutoCloseable {
                 .toList();
         config.setJdbcUrl("jdbc:postgresql://" + String.join(",", hosts) + "/"
                 + URLEncoder.encode(options.database(), StandardCharsets.UTF_8));
-        config.setCredentialsProvider(() -> new Credentials(
-                options.user().orElse(null),
-                options.password().map(Secret::value).orElse(null)));
         config.setMaximumPoolSize(options.maximumConnections());
         // A new one takes several round trips, and a frozen item may wait for it.
         config.setMinimumIdle(Math.min(4, options.maximumConnections()));

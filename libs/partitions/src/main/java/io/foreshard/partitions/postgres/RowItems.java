@@ -8,6 +8,7 @@ import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.CutoverWorker;
+import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.TableCustomers;
 import java.util.Optional;
@@ -38,6 +39,8 @@ public interface RowItems extends AutoCloseable {
     TableCustomers customers();
 
     RowErasure erasure();
+
+    OwnerRecords records(String group);
 
     @Override
     void close();

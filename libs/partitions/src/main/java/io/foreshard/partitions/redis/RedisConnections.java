@@ -4,11 +4,13 @@ import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.tls.TlsSockets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,7 +40,7 @@ final class RedisConnections implements AutoCloseable {
     /** @param reads whether it has no effect */
     private record Call(RedisScripts script, Arguments arguments, boolean reads) {}
 
-    RedisConnections(PartitionOptions options) {
+    RedisConnections(PartitionOptions options, Optional<StoreGate> gate) {
         this.options = options;
         int connections = options.maximumConnections() / 2;
         this.shared =
@@ -49,7 +51,16 @@ final class RedisConnections implements AutoCloseable {
                 connections,
                 calls -> calls.stream().map(this::run).toList(),
                 options::overloaded);
-        this.client = client(options);
+        this.client = gate.map(given -> gatedClient(options, given)).orElseGet(() -> client(options));
+    }
+
+    private static RedisClient gatedClient(PartitionOptions options, StoreGate gate) {
+        HostAndPort address = new HostAndPort(options.host(), options.port());
+        DefaultJedisClientConfig settings = clientConfig(options);
+        return RedisClient.builder()
+                .clientConfig(settings)
+                .connectionProvider(new GatedConnections(address, settings, poolConfig(options), gate))
+                .build();
     }
 
     static RedisClient client(PartitionOptions options) {
@@ -167,6 +178,8 @@ final class RedisConnections implements AutoCloseable {
             return work.get();
         } catch (JedisException second) {
             throw afterTwo(reads, RedisFailures.of(options, reads, second));
+        } catch (StoreException closed) {
+            throw afterTwo(reads, closed);
         }
     }
 

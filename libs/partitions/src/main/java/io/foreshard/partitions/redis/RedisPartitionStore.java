@@ -20,8 +20,11 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ItemErasure;
+import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
@@ -64,12 +67,12 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private final Standbys standbys;
 
     /** Opens no connection yet: a store that is down is reported by the first operation. */
-    public RedisPartitionStore(PartitionOptions options) {
+    public RedisPartitionStore(PartitionOptions options, Optional<StoreGate> gate) {
         this.options = options;
-        this.connections = new RedisConnections(options);
+        this.connections = new RedisConnections(options, gate);
         this.answers = new RedisAnswers(options);
         this.rule = new KnownRule(
-                options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
+                options, gate, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 
@@ -385,6 +388,16 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return new Size(
                 Long.parseLong(counters.getOrDefault("items", "0")),
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
+    }
+
+    @Override
+    public Stamps stamps() {
+        return new RedisStamps(connections);
+    }
+
+    @Override
+    public Optional<OwnerRecords> records(Optional<String> group) {
+        return group.isEmpty() ? Optional.of(new RedisOwnerRecords(connections)) : Optional.empty();
     }
 
     @Override

@@ -29,6 +29,10 @@ enum RedisScripts {
     ERASE_EXPIRED("erase_expired"),
     SET_HOME("set_home"),
     ERASE_ITEMS("erase_items"),
+    STAMP("stamp"),
+    LIST_OWNERS("list_owners"),
+    READ_RECORDS("read_records"),
+    REPLACE_RECORD("replace_record"),
     TRIM("trim");
 
     private final String source;

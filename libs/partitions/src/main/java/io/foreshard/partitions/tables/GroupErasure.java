@@ -5,11 +5,8 @@ import io.foreshard.core.ItemId;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
-import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Optional;
 
 /**
@@ -68,7 +65,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
 
     @Override
     public void requireErasable(ItemId item) {
-        var unused = inLongTransaction(connection -> {
+        var unused = pool.inLongTransaction(connection -> {
             Statements.call(connection, "SELECT foreshard_tables.require_safe(?, true)", item.itemId());
             return Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
         });
@@ -87,7 +84,7 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     public long eraseRows(ItemId item, long closedAt) {
         String group = item.itemId();
         String customer = item.customerId();
-        return inLongTransaction(connection -> {
+        return pool.inLongTransaction(connection -> {
             if (Statements.list(connection, LOCK_CLOSED, row -> true, group, customer, closedAt)
                     .isEmpty()) {
                 throw ItemErasure.overtaken(options);
@@ -122,14 +119,5 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
                 item.itemId(),
                 item.customerId()));
         return changed == 1;
-    }
-
-    /** The rows of a large customer may take minutes. */
-    private <T> T inLongTransaction(PostgresPool.Work<T> work) {
-        try (Connection connection = pool.bulkConnection()) {
-            return PostgresPool.transaction(connection, work);
-        } catch (SQLException e) {
-            throw PostgresFailures.answering(options, false, e);
-        }
     }
 }

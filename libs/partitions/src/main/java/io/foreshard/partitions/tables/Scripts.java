@@ -22,7 +22,7 @@ final class Scripts {
             """;
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 1;
+    private static final int REVISION = 2;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(

@@ -12,7 +12,7 @@ import java.util.Collection;
 record Sequence(String name, long start, long increment, long min, long max, long last, boolean used, long highest) {
 
     /** Sequences that start this far apart are taken for ranges that were handed out on purpose. */
-    private static final double SEPARATE_RANGES = 1e8;
+    static final double SEPARATE_RANGES = 1e8;
 
     /** Whether any two of these, which are the same sequence in different partitions, can give the same number. */
     static boolean collide(Collection<Sequence> same) {

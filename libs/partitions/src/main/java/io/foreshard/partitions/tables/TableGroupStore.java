@@ -14,6 +14,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.CutoverWorker;
+import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.TableCustomers;
@@ -133,6 +134,11 @@ public final class TableGroupStore implements RowItems {
     @Override
     public RowErasure erasure() {
         return new GroupErasure(options, pool);
+    }
+
+    @Override
+    public OwnerRecords records(String group) {
+        return new GroupOwnerRecords(pool, group);
     }
 
     @Override

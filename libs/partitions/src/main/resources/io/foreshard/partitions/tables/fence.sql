@@ -78,6 +78,10 @@ BEGIN
                 IF to_regproc(format('foreshard_tables.%I', 'guard_' || p_group || '_truncate')) IS NULL THEN
                     RAISE undefined_object USING MESSAGE = format('there is no table group %s in this database', p_group);
                 END IF;
+            ELSIF o.successor = 'closed-until-reconcile' THEN
+                RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = '',
+                    MESSAGE = format('customer %s of %s is in doubt: this partition has gone back to a state before its latest move or erasure', p_customer, p_group),
+                    HINT = 'Run foreshard reconcile.';
             ELSIF o.role NOT IN ('INHERIT', 'RELEASED') THEN
                 RAISE EXCEPTION USING ERRCODE = 'FS002',
                     MESSAGE = format('customer %s of %s is being migrated: try again in a new transaction', p_customer, p_group);

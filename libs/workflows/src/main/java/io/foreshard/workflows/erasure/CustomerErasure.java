@@ -214,7 +214,7 @@ public final class CustomerErasure {
             throw new StoreException(
                     StoreException.Code.BROKEN,
                     "partition " + partition + " knows the customer at an epoch above " + closure.epoch()
-                            + ": another erasure is running, or etcd was restored and needs foreshard map restore",
+                            + ": another erasure is running, or etcd was restored and needs foreshard reconcile",
                     null);
         }
     }

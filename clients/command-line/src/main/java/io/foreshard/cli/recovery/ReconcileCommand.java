@@ -1,0 +1,185 @@
+package io.foreshard.cli.recovery;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.Confirmation;
+import io.foreshard.cli.Deployment;
+import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.cli.tables.TableOwner;
+import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.Discrepancy;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Servers;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.workflows.recovery.Reconcile;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Compares the shard map with all stores, asks, and repairs. */
+@Command(
+        name = "reconcile",
+        description = {
+            "Compares the shard map with all stores, and names every customer with two homes, none, or a forgotten copy.",
+            "Run it after a restore, a failover that has lost writes, or the loss of etcd. The services can keep running, and a repair that was interrupted can be repeated."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:Every customer has one home, and nothing is left to repair.",
+            "1:Something is wrong, or could not be looked at.",
+            "2:Wrong use."
+        },
+        footer = "%nExample: foreshard reconcile --repair")
+public final class ReconcileCommand extends DeploymentCommand {
+
+    /** Rows that were lost may have had higher numbers than any that is left, so a sequence skips this many more. */
+    private static final long LOST_NUMBERS = 10_000;
+
+    @Option(names = "--repair", description = "Show what is wrong, ask, and repair it")
+    private boolean repair;
+
+    @Option(names = "--yes", description = "Do not ask first")
+    private boolean yes;
+
+    @Option(names = "--lost", paramLabel = "PARTITION", description = "Give up a partition that will not come back")
+    private List<String> lost = new ArrayList<>();
+
+    @Option(
+            names = "--accept",
+            paramLabel = "PARTITION",
+            description =
+                    "Take the store at this partition's address in place of the known one, which you have shut down")
+    private List<String> accepted = new ArrayList<>();
+
+    @Option(names = "--discard-stale", description = "Also delete the fenced copies that a repair otherwise keeps")
+    private boolean discardStale;
+
+    @Mixin
+    private TableOwner owner = new TableOwner();
+
+    @Override
+    protected int run() {
+        if (!repair && (yes || discardStale)) {
+            throw wrongUse("--yes and --discard-stale need --repair");
+        }
+        try (Servers servers = deployment.servers()) {
+            Set<PartitionId> gone = lost.stream().map(PartitionId::new).collect(Collectors.toSet());
+            gone.forEach(partition -> requireSilent(servers, partition));
+            Map<PartitionId, AsyncPartitionStore> stores = Maps.toMap(
+                    Sets.difference(servers.configuration().partitions().keySet(), gone), servers::store);
+            if (stores.isEmpty()) {
+                throw wrongUse("--lost leaves no partition");
+            }
+            Set<PartitionId> replaced = accepted.stream()
+                    .map(name -> Deployment.known(servers.configuration(), name))
+                    .collect(Collectors.toSet());
+            return reconcile(examine(servers, stores, gone, replaced), stores.keySet()) ? 0 : 1;
+        }
+    }
+
+    private static Reconcile examine(
+            Servers servers,
+            Map<PartitionId, AsyncPartitionStore> stores,
+            Set<PartitionId> gone,
+            Set<PartitionId> replaced) {
+        try {
+            return new Reconcile(servers.configuration(), servers.etcd(), stores, gone, replaced);
+        } catch (StoreException e) {
+            String hint = e.code() == StoreException.Code.UNREACHABLE
+                    ? "\nIf that partition is gone for good, name it with --lost."
+                    : "";
+            throw new CommandFailure("nothing was compared: " + e.getMessage() + hint, e);
+        }
+    }
+
+    /** A store that still serves would be a second home for everything that the repair moves out of it. */
+    private static void requireSilent(Servers servers, PartitionId partition) {
+        try {
+            if (servers.configuration().partition(partition).isPresent()
+                    && servers.store(partition).stamps().prove().partition().isPresent()) {
+                throw new CommandFailure("partition " + partition
+                        + " answers, so it is not lost; shut it down, or empty it with foreshard drain --evacuate");
+            }
+        } catch (StoreException e) {
+            if (e.code() != StoreException.Code.UNREACHABLE) {
+                throw new CommandFailure(
+                        e.getMessage() + "\nIf it is lost all the same, remove it from the configuration first.", e);
+            }
+        }
+    }
+
+    /** Returns whether nothing is left to do. */
+    private boolean reconcile(Reconcile reconcile, Set<PartitionId> partitions) {
+        Map<PartitionId, Setbacks.Setback> setbacks = reconcile.setbacks();
+        setbacks.forEach(
+                (partition, setback) -> out().println("Partition " + partition + " " + setback.describe() + "."));
+        boolean isEtcdBehind = reconcile.isEtcdBehind();
+        if (isEtcdBehind) {
+            out().println("etcd is older than the stores, so it was restored or lost.");
+        }
+        ReconcileReport found = yes ? ReconcileReport.silent(err()) : new ReconcileReport(out(), err());
+        reconcile.compare(found);
+        if (!yes) {
+            out().println(found.summary());
+            if (!found.hasLeft(kinds()) && setbacks.isEmpty() && !isEtcdBehind && lost.isEmpty()) {
+                return true;
+            }
+            if (!isConfirmed()) {
+                return false;
+            }
+        }
+        return repair(reconcile, partitions, Sets.union(setbacks.keySet(), found.behind()));
+    }
+
+    private boolean isConfirmed() {
+        if (!repair) {
+            out().println("Nothing was changed. Add --repair to mend this.");
+            return false;
+        }
+        out().flush();
+        String question =
+                "Once an earlier copy or an empty home takes writes, a newer state of the store can no longer replace it. Type 'repair' to continue: ";
+        if (!Confirmation.isGiven(err(), question, "repair")) {
+            throw new CommandFailure("nothing was changed; --yes repairs without asking");
+        }
+        return true;
+    }
+
+    private boolean repair(Reconcile reconcile, Set<PartitionId> partitions, Set<PartitionId> behind) {
+        ReconcileReport done = new ReconcileReport(out(), err());
+        reconcile.repair(kinds(), done);
+        out().println(done.summary());
+        if (!done.hasOneHomeForAll()) {
+            out().println("The repair is not complete. Remove the causes above, and run it again.");
+            return false;
+        }
+        reconcile.spreadRule();
+        if (!Collections.disjoint(behind, partitions)) {
+            reconcile
+                    .tableGroups()
+                    .forEach(group ->
+                            owner.advanceSequences(deployment, group, partitions, behind, LOST_NUMBERS, out()));
+        }
+        reconcile.confirmStores();
+        lost.forEach(
+                partition -> out().println(
+                                "Partition " + partition + " is given up, with the customers that only it knew."
+                                        + " Remove it from the configuration, and restart the executors, the sidecars and the jobs."));
+        return !done.hasLeft(kinds());
+    }
+
+    private Set<Discrepancy.Kind> kinds() {
+        return discardStale
+                ? EnumSet.allOf(Discrepancy.Kind.class)
+                : EnumSet.complementOf(EnumSet.of(Discrepancy.Kind.STALE_COPY));
+    }
+}

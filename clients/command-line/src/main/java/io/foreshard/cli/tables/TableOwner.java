@@ -1,0 +1,124 @@
+package io.foreshard.cli.tables;
+
+import com.google.common.collect.Iterables;
+import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.Deployment;
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.GroupedTable;
+import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Words;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.tables.SequenceCatchUp;
+import io.foreshard.partitions.tables.TableGroupInstallation;
+import io.foreshard.runtime.VisibleText;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options by which a command works as the owner of the application's tables. */
+public final class TableOwner {
+
+    @Option(
+            names = "--user",
+            paramLabel = "ROLE",
+            description = "Role that owns the tables; default: the one that the configuration names for the partition")
+    private @Nullable String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password of --user")
+    private @Nullable Path passwordFile;
+
+    void withPartitions(
+            Deployment deployment,
+            String group,
+            Set<PartitionId> among,
+            Consumer<Map<PartitionId, TableGroupInstallation>> work) {
+        ForeshardConfiguration configuration = deployment.configuration();
+        TableGroupConfiguration tables =
+                withOtherGroupsStaying(configuration, OwnerCommand.group(configuration, group));
+        Map<PartitionId, TableGroupInstallation> all = new LinkedHashMap<>();
+        try {
+            for (PartitionConfiguration partition :
+                    Iterables.filter(OwnerCommand.partitions(configuration), one -> among.contains(one.id()))) {
+                PartitionOptions options = deployment.options(partition);
+                PartitionOptions asOwner =
+                        user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
+                all.put(partition.id(), new TableGroupInstallation(asOwner, tables, OwnerCommand.mover(partition)));
+            }
+            work.accept(all);
+        } finally {
+            all.values().forEach(TableGroupInstallation::close);
+        }
+    }
+
+    /**
+     * Advances the sequences of a group, and prints the result.
+     *
+     * @param among the partitions whose rows count
+     * @param behind the partitions whose sequences are advanced
+     * @throws CommandFailure if the role may not do that
+     */
+    public void advanceSequences(
+            Deployment deployment,
+            String group,
+            Set<PartitionId> among,
+            Set<PartitionId> behind,
+            long headroom,
+            PrintWriter out) {
+        try {
+            withPartitions(
+                    deployment,
+                    group,
+                    among,
+                    partitions -> SequenceCatchUp.advance(partitions, behind, headroom)
+                            .forEach(outcome -> out.println(describe(outcome))));
+        } catch (StoreException e) {
+            throw new CommandFailure(
+                    "the sequences of " + group + " may give a number twice, because " + e.getMessage()
+                            + "\nRun this command again with --user, as the role that owns the tables.",
+                    e);
+        }
+    }
+
+    private static String describe(SequenceCatchUp.Outcome outcome) {
+        String subject = outcome.partition() + ": sequence " + VisibleText.of(outcome.sequence());
+        return outcome.above().isPresent()
+                ? subject + " continues above " + Words.number(outcome.above().getAsLong())
+                : "WARNING " + subject
+                        + " has a range of its own or no room; set it above the highest of its numbers in any partition";
+    }
+
+    /** A table of another group was not forgotten, although it may have the same key column. */
+    private static TableGroupConfiguration withOtherGroupsStaying(
+            ForeshardConfiguration configuration, TableGroupConfiguration group) {
+        Stream<String> others = configuration.tables().values().stream()
+                .filter(other -> !other.name().equals(group.name()))
+                .flatMap(other -> other.tables().stream())
+                .map(GroupedTable::name);
+        return new TableGroupConfiguration(
+                group.name(),
+                group.key(),
+                group.tables(),
+                Stream.concat(group.stay().stream(), others).toList(),
+                group.shared());
+    }
+
+    private static Optional<Secret> password(@Nullable Path file) {
+        try {
+            return file == null ? Optional.empty() : Optional.of(Secret.inFile(file));
+        } catch (IOException e) {
+            throw new CommandFailure("cannot read --password-file " + file + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.foreshard.controlplane.recovery;
+
+import com.google.common.collect.Lists;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.Ops;
+import io.foreshard.controlplane.client.PagedRange;
+import io.foreshard.controlplane.migrations.MigrationCodec;
+import io.foreshard.controlplane.shardmap.EpochBase;
+import io.foreshard.controlplane.shardmap.MapCodec;
+import io.foreshard.controlplane.shardmap.MapEntry;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.recovery.MapRecords;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads what etcd has of many customers' keys, or of their rows in one table group. Thread-safe; calls block.
+ *
+ * @param group is empty for the keys
+ */
+public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> group) {
+
+    /** By default etcd takes 128 operations in a transaction, and a customer needs seven. */
+    private static final int CUSTOMERS_PER_TRANSACTION = 18;
+
+    private static final int BUCKETS_PER_TRANSACTION = 32;
+    private static final int KEYS_PER_PAGE = 200;
+
+    /** Returns everything of each customer, read at one revision. */
+    public List<MapRecords> read(Collection<String> customers) {
+        return read(customers, this::allReads, this::allRecords);
+    }
+
+    /** Returns only the entries of the map, which is enough to see that a customer at rest has no fault. */
+    public List<MapRecords> readEntries(Collection<String> customers) {
+        return read(customers, this::entryReads, this::entries);
+    }
+
+    private List<MapRecords> read(
+            Collection<String> customers,
+            Function<String, List<Op>> reads,
+            BiFunction<String, Answers, MapRecords> decoder) {
+        List<List<String>> batches = Lists.partition(List.copyOf(customers), CUSTOMERS_PER_TRANSACTION);
+        Iterator<CompletableFuture<TxnResponse>> asked = batches.stream()
+                .map(batch -> client.readAll(
+                        "the shard map of customers",
+                        batch.stream().map(reads).flatMap(List::stream).toList()))
+                .toList()
+                .iterator();
+        List<MapRecords> all = new ArrayList<>();
+        for (List<String> batch : batches) {
+            TxnResponse answer = client.await(asked.next());
+            Answers answers = new Answers(
+                    client,
+                    answer.getGetResponses().iterator(),
+                    answer.getHeader().getRevision());
+            batch.forEach(customer -> all.add(decoder.apply(customer, answers)));
+        }
+        return all;
+    }
+
+    /** The answers of one transaction, in the order of its reads. */
+    private record Answers(EtcdClient client, Iterator<GetResponse> rest, long revision) {
+        Optional<KeyValue> key() {
+            return Ops.first(rest.next());
+        }
+
+        List<KeyValue> range(String prefix) {
+            return client.await(PagedRange.of(prefix, revision).readOn(client, rest.next(), new ArrayList<>()))
+                    .entries();
+        }
+    }
+
+    private List<Op> entryReads(String customer) {
+        return List.of(
+                Ops.get(keys().mapCustomer(customer)),
+                PagedRange.of(keys().itemsOf(customer), 0).firstPage());
+    }
+
+    private MapRecords entries(String customer, Answers answers) {
+        Optional<MapRecords.Entry> own =
+                answers.key().filter(stored -> group.isEmpty()).map(MapSurvey::entry);
+        String prefix = keys().itemsOf(customer);
+        Map<ItemId, MapRecords.Entry> items = new HashMap<>();
+        answers.range(prefix)
+                .forEach(stored -> items.put(
+                        new ItemId(customer, Keys.text(stored.getKey()).substring(prefix.length())), entry(stored)));
+        items.keySet().removeIf(item -> !covers(item));
+        return new MapRecords(customer, group, own, items, Map.of(), 0, MapRecords.Change.NONE);
+    }
+
+    private List<Op> allReads(String customer) {
+        List<Op> reads = new ArrayList<>(entryReads(customer));
+        migrationPrefixes(customer)
+                .forEach(prefix -> reads.add(PagedRange.of(prefix, 0).firstPage()));
+        Stream.of(keys().erased(customer, group), keys().erasure(customer), keys().assignment(customer))
+                .map(Ops::get)
+                .forEach(reads::add);
+        return reads;
+    }
+
+    private MapRecords allRecords(String customer, Answers answers) {
+        MapRecords entries = entries(customer, answers);
+        Map<ItemId, StoredRecord> migrations = new HashMap<>();
+        for (String prefix : migrationPrefixes(customer)) {
+            answers.range(prefix).stream()
+                    .map(MigrationCodec::decode)
+                    .forEach(stored -> migrations.put(stored.record().item(), stored));
+        }
+        migrations.keySet().removeIf(item -> !covers(item));
+        long erasedAt = answers.key().map(mark -> Json.number(mark, "epoch")).orElse(0L);
+        boolean isBeingErased = answers.key().isPresent();
+        MapRecords.Change ofHome =
+                answers.key().isPresent() && group.isEmpty() ? MapRecords.Change.HANDOVER : MapRecords.Change.NONE;
+        return new MapRecords(
+                customer,
+                group,
+                entries.customer(),
+                entries.items(),
+                migrations,
+                erasedAt,
+                isBeingErased ? MapRecords.Change.ERASURE : ofHome);
+    }
+
+    /** An executor of an earlier release may have begun a migration beside a parked one. The active one comes last, and counts. */
+    private List<String> migrationPrefixes(String customer) {
+        return List.of(keys().parkedRecordsOf(customer), keys().recordsOf(customer));
+    }
+
+    private static MapRecords.Entry entry(KeyValue stored) {
+        MapEntry entry = MapCodec.entry(stored);
+        return new MapRecords.Entry(entry.home(), entry.migrationId().isPresent(), entry.modRevision());
+    }
+
+    /**
+     * Lists the customers whose entries were written at this epoch or later. etcd looks at the whole map for that.
+     *
+     * @param pages gets some hundred customers at a time; one may be on several pages
+     */
+    public void changedSince(long epoch, Consumer<Set<String>> pages) {
+        long revision = Math.max(0, epoch - EpochBase.read(client).value());
+        List<PagedRange> open = new ArrayList<>(IntStream.range(0, Keys.BUCKETS)
+                .mapToObj(bucket -> PagedRange.of(keys().mapBucket(bucket), 0))
+                .toList());
+        Set<String> customers = new HashSet<>();
+        while (!open.isEmpty()) {
+            List<PagedRange> batch = List.copyOf(open.subList(0, Math.min(open.size(), BUCKETS_PER_TRANSACTION)));
+            open.subList(0, batch.size()).clear();
+            List<Op> reads =
+                    batch.stream().map(range -> changedKeys(range, revision)).toList();
+            Iterator<GetResponse> answers = client.await(client.readAll("the changes of the shard map", reads))
+                    .getGetResponses()
+                    .iterator();
+            for (PagedRange range : batch) {
+                GetResponse page = answers.next();
+                page.getKvs()
+                        .forEach(
+                                stored -> customerOf(Keys.text(stored.getKey())).ifPresent(customers::add));
+                if (page.isMore()) {
+                    open.add(range.after(page));
+                }
+                if (customers.size() >= KEYS_PER_PAGE) {
+                    pages.accept(Set.copyOf(customers));
+                    customers.clear();
+                }
+            }
+        }
+        pages.accept(customers);
+    }
+
+    /** Each page is read at the present revision, since etcd may compact an earlier one during a long survey. */
+    private static Op changedKeys(PagedRange range, long revision) {
+        return Op.get(
+                range.from(),
+                GetOption.builder()
+                        .withRange(range.end())
+                        .withMinModRevision(revision)
+                        .withKeysOnly(true)
+                        .withLimit(KEYS_PER_PAGE)
+                        .build());
+    }
+
+    private Optional<String> customerOf(String key) {
+        String scoped = Keys.afterBucket(key, keys().map());
+        String name = scoped.substring("i/".length());
+        return scoped.startsWith("i/")
+                ? Optional.of(ItemId.parse(name)).filter(this::covers).map(ItemId::customerId)
+                : Optional.of(name).filter(customer -> group.isEmpty());
+    }
+
+    /** Returns whether the item is among the data that this survey is about. */
+    public boolean covers(ItemId item) {
+        return group.map(item.itemId()::equals).orElse(!rule.isOfTables(item));
+    }
+
+    /** Returns a survey for the keys, and one for each table group. */
+    public static List<MapSurvey> all(EtcdClient client, DefaultRule rule) {
+        return Stream.concat(
+                        Stream.of(Optional.<String>empty()),
+                        rule.tableGroups().keySet().stream().map(Optional::of))
+                .map(group -> new MapSurvey(client, rule, group))
+                .toList();
+    }
+
+    private Keys keys() {
+        return client.keys();
+    }
+}

@@ -1,0 +1,121 @@
+package io.foreshard.partitions;
+
+import io.foreshard.core.recovery.StoreProof;
+import io.foreshard.core.store.StoreException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a process from using a store that it has reason to doubt. Every new connection shows its proof here, and every call passes here after it has got its
+ * connection, which costs it one read of a field. The gate closes by itself, and only {@link #admit} opens it. Thread-safe.
+ */
+public final class StoreGate {
+
+    private final PartitionOptions options;
+    private final Runnable onDoubt;
+    private volatile @Nullable Closed closed;
+    private volatile @Nullable Thread examiner;
+    private volatile @Nullable StoreProof admitted;
+    private String lastServer = "";
+    private long changes;
+
+    /** The cause of the failure of a call that the gate has stopped. Nothing was sent. */
+    public static final class Closed extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final boolean needsOperator;
+
+        private Closed(String why, boolean needsOperator) {
+            super(why, null, false, false);
+            this.needsOperator = needsOperator;
+        }
+
+        public boolean needsOperator() {
+            return needsOperator;
+        }
+    }
+
+    /** @param onDoubt is called when a new connection has closed the gate; it must not block */
+    public StoreGate(PartitionOptions options, Runnable onDoubt) {
+        this.options = options;
+        this.onDoubt = onDoubt;
+    }
+
+    /**
+     * Takes the proof of a new connection. A server passes if its stamp says that it needs no audit, and is not older than what this process has seen.
+     *
+     * @return whether it is another server than before and in doubt, so that the older connections should be given up
+     */
+    public synchronized boolean observe(StoreProof proof) {
+        if (proof.server().equals(lastServer)) {
+            return false;
+        }
+        lastServer = proof.server();
+        if (closed == null && isPlausible(proof) && !proof.hasChangedServer()) {
+            admitted = proof;
+            return false;
+        }
+        changes++;
+        closeForAudit();
+        onDoubt.run();
+        return true;
+    }
+
+    /** Returns whether this process alone knows nothing against the store. */
+    public boolean isPlausible(StoreProof proof) {
+        return !proof.belongsToOtherThan(options.id())
+                && proof.epoch() >= admitted().map(StoreProof::epoch).orElse(0L);
+    }
+
+    /** @throws StoreException if the gate is closed, and this is not the thread that examines the store */
+    public void requireOpen() {
+        Closed reason = closed;
+        if (reason != null && !Thread.currentThread().equals(examiner)) {
+            throw options.failure(
+                    reason.needsOperator ? StoreException.Code.BROKEN : StoreException.Code.OVERLOADED,
+                    String.valueOf(reason.getMessage()),
+                    reason);
+        }
+    }
+
+    /** Runs work whose blocking calls pass although the gate is closed. One thread at a time may do so. */
+    public void examine(Runnable work) {
+        examiner = Thread.currentThread();
+        try {
+            work.run();
+        } finally {
+            examiner = null;
+        }
+    }
+
+    public synchronized void closeForAudit() {
+        closed = new Closed("has restarted or was replaced, and is being compared with the shard map", false);
+    }
+
+    /** @param why continues a sentence that begins with the partition */
+    public synchronized void refuse(String why) {
+        closed = new Closed(why, true);
+    }
+
+    /** Returns a number that grows whenever a connection reaches another server that is in doubt. */
+    public synchronized long changes() {
+        return changes;
+    }
+
+    /** Opens the gate, unless a connection has reached yet another server since {@link #changes} returned this number. */
+    public synchronized void admit(StoreProof proof, long changesBefore) {
+        if (changes == changesBefore || proof.server().equals(lastServer)) {
+            admitted = proof;
+            lastServer = proof.server();
+            closed = null;
+        }
+    }
+
+    /** Returns the latest proof that has passed. */
+    public Optional<StoreProof> admitted() {
+        return Optional.ofNullable(admitted);
+    }
+
+    public Optional<Closed> closed() {
+        return Optional.ofNullable(closed);
+    }
+}

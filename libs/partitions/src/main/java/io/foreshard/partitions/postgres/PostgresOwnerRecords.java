@@ -1,0 +1,109 @@
+package io.foreshard.partitions.postgres;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.ItemRecord;
+import io.foreshard.core.recovery.StoreRecords;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Role;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.OwnerRecords;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The owner records of the keys. The statements need no stored function of their own, so they work in the stores of all releases. Thread-safe. */
+record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
+
+    private static final String COLUMNS =
+            "SELECT customer, item, version, role, epoch, fence_epoch, fence_claim, closed, inherited, successor FROM foreshard.item";
+
+    private static final String REPLACE = """
+            INSERT INTO foreshard.item AS i (customer, item, version, role, epoch, fence_epoch, fence_claim, closed, successor) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)
+            ON CONFLICT (customer, item) DO UPDATE SET version = greatest(i.version, excluded.version), role = excluded.role, epoch = excluded.epoch,
+                fence_epoch = excluded.fence_epoch, fence_claim = excluded.fence_claim, closed = excluded.closed, inherited = false, successor = excluded.successor""";
+
+    private static final String DELETE = """
+            WITH gone AS (DELETE FROM foreshard.item WHERE customer = ? AND item = ? RETURNING customer, item)
+            DELETE FROM foreshard.operation o USING gone g WHERE o.customer = g.customer AND o.item = g.item""";
+
+    private static final String LOG_FREEZE =
+            "INSERT INTO foreshard.change_log VALUES (pg_current_xact_id()::text::bigint << 20, 'FREEZE', ?, ?, ?, 0, foreshard.now_millis())";
+
+    @Override
+    public AsyncPartitionStore.CustomerPage customers(String cursor, int limit) {
+        return pool.read(connection -> PostgresCustomerHomes.page(connection, cursor, limit));
+    }
+
+    @Override
+    public Map<String, StoreRecords> read(Map<String, Set<ItemId>> customers) {
+        Object ids = customers.keySet().stream().map(ItemKeys::bytes).toArray(byte[][]::new);
+        return pool.read(connection -> {
+            Map<String, StoreRecords> found = new HashMap<>();
+            PostgresCustomerHomes.homes(connection, ids)
+                    .forEach((customer, home) ->
+                            found.put(customer, new StoreRecords(Optional.of(home), new HashMap<>())));
+            for (var one : Statements.list(
+                    connection,
+                    COLUMNS + " WHERE customer = ANY (?::bytea[])",
+                    row -> Map.entry(PostgresRows.item(row), record(row)),
+                    ids)) {
+                found.computeIfAbsent(
+                                one.getKey().customerId(),
+                                customer -> new StoreRecords(Optional.empty(), new HashMap<>()))
+                        .items()
+                        .put(one.getKey(), one.getValue());
+            }
+            return found;
+        });
+    }
+
+    private static ItemRecord record(ResultSet row) throws SQLException {
+        return new ItemRecord(PostgresRows.owner(row), row.getLong("version"));
+    }
+
+    @Override
+    public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data) {
+        byte[] customer = ItemKeys.bytes(item.customerId());
+        byte[] name = ItemKeys.bytes(item.itemId());
+        return pool.write(connection -> PostgresPool.transaction(connection, unused -> {
+            Statements.call(
+                    connection,
+                    "SELECT pg_advisory_xact_lock(?)",
+                    ItemKeys.of(item).itemLock());
+            ItemRecord held = Statements.list(
+                            connection,
+                            COLUMNS + " WHERE customer = ? AND item = ?",
+                            PostgresOwnerRecords::record,
+                            customer,
+                            name)
+                    .stream()
+                    .findAny()
+                    .orElse(ItemRecord.NONE);
+            if (!held.own().equals(seen.own())) {
+                return false;
+            }
+            if (data != Data.KEEP) {
+                Statements.call(connection, DELETE, customer, name);
+            }
+            Statements.call(
+                    connection,
+                    REPLACE,
+                    customer,
+                    name,
+                    next.role() == Role.OWNER ? 1 : 0,
+                    next.role().name(),
+                    next.epoch(),
+                    next.fence().epoch(),
+                    next.fence().claim(),
+                    next.closed(),
+                    next.successor().map(PartitionId::name).orElse(null));
+
+            Statements.call(connection, LOG_FREEZE, customer, name, OwnerRecords.lastOutdatedEpoch(next));
+            return true;
+        }));
+    }
+}

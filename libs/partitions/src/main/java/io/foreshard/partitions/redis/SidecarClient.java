@@ -1,0 +1,110 @@
+package io.foreshard.partitions.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.StoreException;
+import java.net.URI;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * One connection to a sidecar, for an import. Writing as any client does is what makes an import obey policies and key rules. Failures are
+ * {@link StoreException}s: OVERLOADED if a call is worth repeating, BROKEN if the sidecar refuses it, and UNREACHABLE otherwise. For one thread.
+ */
+public final class SidecarClient implements AutoCloseable {
+
+    private static final int TIMEOUT_MILLIS = 60_000;
+
+    private final URI address;
+    private final Jedis connection;
+
+    public SidecarClient(URI address) {
+        this.address = address;
+        this.connection = call(() -> new Jedis(address, TIMEOUT_MILLIS));
+        var unused = call(connection::readwrite);
+    }
+
+    /** Returns whether the key was written, which it is not if it exists and is to be kept. */
+    public boolean write(KeyFile.Entry entry, boolean overwrites) {
+        return call(() -> {
+            if (connection.getDB() != entry.database()) {
+                connection.select(entry.database());
+            }
+            if (entry.value() instanceof ItemValue.HashValue) {
+                return writeHash(entry, overwrites);
+            }
+            CommandArguments set = entry.commands().get(0);
+            return send(overwrites ? set : set.add("NX")) != null;
+        });
+    }
+
+    private boolean writeHash(KeyFile.Entry entry, boolean overwrites) {
+        send(new CommandArguments(Protocol.Command.UNWATCH));
+        if (!overwrites) {
+            send(entry.command(Protocol.Command.WATCH));
+            if (connection.exists(entry.key().array())) {
+                return false;
+            }
+        }
+        send(new CommandArguments(Protocol.Command.MULTI));
+        try {
+            entry.commands().forEach(this::send);
+        } catch (JedisDataException e) {
+            send(new CommandArguments(Protocol.Command.DISCARD));
+            throw e;
+        }
+        if (!(send(new CommandArguments(Protocol.Command.EXEC)) instanceof List<?> replies)) {
+            throw new JedisDataException("TRYAGAIN the key has changed meanwhile");
+        }
+        for (Object reply : replies) {
+            if (reply instanceof JedisDataException refused) {
+                throw refused;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the home of a customer's rows, which is near the sidecar if the customer is new and its policy allows that. */
+    public PartitionId signUp(ItemId rows) {
+        return new PartitionId(RedisRows.of(
+                        call(() -> connection.sendCommand(() -> "FORESHARD.SIGNUP".getBytes(UTF_8), rows.key())))
+                .text(1));
+    }
+
+    private @Nullable Object send(CommandArguments command) {
+        return connection.getConnection().executeCommand(command);
+    }
+
+    private <T> T call(Supplier<T> exchange) {
+        try {
+            return exchange.get();
+        } catch (JedisDataException e) {
+            String answer = String.valueOf(e.getMessage());
+            boolean passes = answer.startsWith("TRYAGAIN") || answer.startsWith("OVERLOADED");
+            throw new StoreException(
+                    passes ? StoreException.Code.OVERLOADED : StoreException.Code.BROKEN,
+                    "the sidecar answers: " + answer,
+                    e);
+        } catch (JedisException e) {
+            throw new StoreException(
+                    StoreException.Code.UNREACHABLE,
+                    "the sidecar at " + address.getHost() + ":" + address.getPort() + " does not answer: "
+                            + RedisFailures.reason(e),
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

@@ -1,0 +1,20 @@
+-- Replaces an item's owner record if it is as the caller has seen it; see OwnerRecords. The seen record and the next one follow the first four arguments.
+local customer, item, deletes, outdated_epoch = ARGV[1], ARGV[2], ARGV[3] == '1', ARGV[4]
+local FIELDS = {'role', 'epoch', 'fence_epoch', 'fence_claim', 'closed', 'inherited', 'successor'}
+local key, held, record = item_key(customer, item), load(customer, item), {}
+for i, field in ipairs(FIELDS) do
+    if held[field] ~= ARGV[4 + i] then return 0 end
+    record[field] = ARGV[4 + #FIELDS + i]
+end
+
+-- The first write frees memory, so a Redis that is full runs this script too.
+redis.call('HDEL', key, 'shadow_reads')
+if deletes then
+    redis.call('UNLINK', key, fields_key(customer, item), operations_key(customer, item))
+    count(held, nil, 0)
+end
+for _, field in ipairs(FIELDS) do redis.call('HSET', key, field, record[field]) end
+if record.role == 'OWNER' then redis.call('HSETNX', key, 'version', '1') end
+if record.role == 'INHERIT' then redis.call('ZREM', list_key(customer), item) else redis.call('ZADD', list_key(customer), 0, item) end
+log('FREEZE', customer, item, outdated_epoch, '0')
+return 1

@@ -1,0 +1,176 @@
+package io.foreshard.workflows.recovery;
+
+import com.google.common.collect.Lists;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.recovery.MapSurvey;
+import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.recovery.Correction;
+import io.foreshard.core.recovery.MapRecords;
+import io.foreshard.core.recovery.StoreAudit;
+import io.foreshard.core.recovery.StoreRecords;
+import io.foreshard.core.recovery.Trust;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.OwnerRecords;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the {@link StoreAudit} for every customer whose home has changed since a store's stamp. Any number of processes may do that at the same time. For one
+ * thread; calls block.
+ */
+public final class Auditor {
+
+    /** The last steps of a move follow its entry in the map, so the audit begins this many epochs before the stamp. */
+    private static final long OVERLAP = 1_000;
+
+    private static final int MAX_PASSES = 10;
+    private static final int PAGE = 200;
+
+    private final EtcdClient etcd;
+    private final AsyncPartitionStore store;
+    private final Examination examination;
+    private final boolean corrects;
+    private long findings;
+
+    private Auditor(EtcdClient etcd, AsyncPartitionStore store, Examination examination, boolean corrects) {
+        this.etcd = etcd;
+        this.store = store;
+        this.examination = examination;
+        this.corrects = corrects;
+    }
+
+    /** Returns whether the store has missed a change of a home. It changes nothing. */
+    public static boolean hasLostMoves(EtcdClient etcd, AsyncPartitionStore store, Examination examination) {
+        return new Auditor(etcd, store, examination, false).run() > 0;
+    }
+
+    /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
+    static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination) {
+        long corrections = new Auditor(etcd, store, examination, true).run();
+        if (examination.trust() == Trust.BEHIND) {
+            new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
+        }
+        return corrections;
+    }
+
+    private long run() {
+        ShardMap map = new ShardMap(etcd);
+        DefaultRule ofEtcd = map.rule().orElseThrow(map::noRule);
+        DefaultRule held = store.heldRule().orElse(ofEtcd);
+        // A new rule makes the store the home of customers whose entries are older than its stamp.
+        boolean lacksRule = held.epoch() < ofEtcd.epoch();
+        for (MapSurvey survey : MapSurvey.all(etcd, lacksRule ? ofEtcd : held)) {
+            store.records(survey.group()).ifPresent(records -> {
+                if (corrects) {
+                    abortUndecided(survey, records);
+                }
+                survey.changedSince(
+                        lacksRule ? 0 : examination.proof().epoch() - OVERLAP, page -> audit(survey, records, page));
+            });
+        }
+        return findings;
+    }
+
+    /** A higher claim stops the migration's executor, and any executor then completes the abort. */
+    private void abortUndecided(MapSurvey survey, OwnerRecords records) {
+        MigrationRecords migrations = new MigrationRecords(etcd);
+        List<StoredRecord> undecided = migrations.list().records().stream()
+                .filter(stored ->
+                        survey.covers(stored.record().item()) && StoreAudit.mayHaveReached(stored.record(), store.id()))
+                .toList();
+        if (!undecided.isEmpty() && !store.stamps().prove().equals(examination.proof())) {
+            throw interrupted(); // another process has completed the audit, and these migrations may have begun since
+        }
+        for (List<StoredRecord> page : Lists.partition(undecided, PAGE)) {
+            Map<String, StoreRecords> held = records.read(page.stream()
+                    .map(stored -> stored.record().item())
+                    .collect(Collectors.groupingBy(ItemId::customerId, Collectors.toSet())));
+            for (StoredRecord stored : page) {
+                ItemId item = stored.record().item();
+                if (StoreAudit.mustAbort(
+                        stored,
+                        store.id(),
+                        held.getOrDefault(item.customerId(), StoreRecords.NONE).of(item))) {
+                    abort(migrations, stored);
+                }
+            }
+        }
+    }
+
+    private void abort(MigrationRecords migrations, StoredRecord stored) {
+        MigrationRecord record = stored.record();
+        MigrationRecord aborting = record.claimedBy(record.executor())
+                .moved(MigrationState.ABORTING, Cause.STORE_FAILED.name(), Instant.now());
+        if (etcd.await(migrations.replace(aborting, stored.epoch(), stored.revision()))
+                instanceof MigrationRecords.Update.Conflict) {
+            throw interrupted();
+        }
+    }
+
+    private void audit(MapSurvey survey, OwnerRecords records, Set<String> customers) {
+        Set<String> open = customers;
+        for (int pass = 1; !open.isEmpty(); pass++) {
+            if (pass > MAX_PASSES) {
+                throw interrupted();
+            }
+            open = pass(survey, records, open);
+        }
+    }
+
+    /** Returns the customers that have to be looked at again. */
+    private Set<String> pass(MapSurvey survey, OwnerRecords records, Set<String> customers) {
+        List<MapRecords> before = survey.read(customers);
+        Map<String, StoreRecords> held = records.read(Corrector.named(before));
+        Map<MapRecords, List<Correction>> wanted = new HashMap<>();
+        for (MapRecords map : before) {
+            wanted.put(
+                    map,
+                    new StoreAudit(
+                                    store.id(),
+                                    survey.rule(),
+                                    map,
+                                    held.getOrDefault(map.customerId(), StoreRecords.NONE))
+                            .corrections());
+        }
+        wanted.values().removeIf(List::isEmpty);
+        Set<String> suspects =
+                wanted.keySet().stream().map(MapRecords::customerId).collect(Collectors.toSet());
+        // Only the corrections count for which the map is still the same.
+        List<Correction> confirmed = survey.read(suspects).stream()
+                .flatMap(after -> wanted.getOrDefault(after, List.of()).stream())
+                .toList();
+        if (corrects && !confirmed.isEmpty()) {
+            correct(records, confirmed);
+        }
+        findings += confirmed.size();
+        return corrects || findings == 0 ? suspects : Set.of();
+    }
+
+    /** The note comes first: after a crash of this process, the next audit would find nothing to report. */
+    private void correct(OwnerRecords records, List<Correction> corrections) {
+        if (findings == 0) {
+            new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
+        }
+        corrections.forEach(new Corrector(etcd, Map.of(store.id(), store), Map.of(store.id(), records))::apply);
+    }
+
+    private StoreException interrupted() {
+        return new StoreException(
+                StoreException.Code.OVERLOADED,
+                "the audit of partition " + store.id() + " has met changes, and begins again",
+                null);
+    }
+}
