@@ -74,6 +74,14 @@ enum Bug {
     COOLDOWN_DELETES_UNCONFIRMED,
     /** An abort drops the target's copy without a look at the home. */
     ABORT_DROPS_UNCONFIRMED,
+    /** The audit of a restored store fences no item. */
+    AUDIT_IGNORES_ITEMS,
+    /** It leaves the store as the home of customers' new items. */
+    AUDIT_IGNORES_CUSTOMERS,
+    /** It lets a move commit whose freeze the store has lost. */
+    AUDIT_IGNORES_MIGRATIONS,
+    /** A repair does not see the old copies. */
+    REPAIR_IGNORES_OLD_COPIES,
     /** The commit compares the map and not the record. */
     COMMIT_WITHOUT_CLAIM;
 

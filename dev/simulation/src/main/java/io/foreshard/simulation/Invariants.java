@@ -18,6 +18,7 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.WriteOutcome;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.Set;
 final class Invariants {
 
     private final Cluster cluster;
+    private final List<Runnable> further = new ArrayList<>();
     private final World world;
     private final Map<Place, Fence> obeyed = new HashMap<>();
     private final Map<Place, Long> epochs = new HashMap<>();
@@ -57,7 +59,13 @@ final class Invariants {
             hasStoreChanged = false;
             checkedRevision = cluster.etcd.revision();
             cluster.truths.values().forEach(this::check);
+            further.forEach(Runnable::run);
         }
+    }
+
+    /** Adds a check that runs whenever etcd or a store has changed. */
+    void add(Runnable invariant) {
+        further.add(invariant);
     }
 
     /** Once nothing is under way any more: every item is owned by the home that the map names, and no old copy is left. */
@@ -249,6 +257,9 @@ final class Invariants {
     }
 
     void obeyed(StoreServer at, ItemId item, StoreCommand command, CommandOutcome outcome) {
+        if (cluster.world.endsWithSetback && cluster.world.hasRolledBack) {
+            return; // the store has forgotten fences that are remembered here
+        }
         Place place = new Place(at, item);
         Fence highest = obeyed.getOrDefault(place, Fence.NONE);
         if (!outcome.done()) {

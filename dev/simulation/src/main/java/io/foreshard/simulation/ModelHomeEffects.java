@@ -24,7 +24,7 @@ import java.util.TreeMap;
  */
 final class ModelHomeEffects {
 
-    private static final String RESERVATIONS = "assign/";
+    static final String RESERVATIONS = "assign/";
     private static final CustomerView.EpochOffset NEVER_RESTORED = new CustomerView.EpochOffset(0, 0);
 
     private final Cluster cluster;

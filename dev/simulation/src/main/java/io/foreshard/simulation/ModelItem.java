@@ -191,7 +191,7 @@ final class ModelItem {
         snapshot.operations().forEach(operation -> operations.put(operation.id(), operation));
     }
 
-    private void delete() {
+    void delete() {
         content = ItemContent.ABSENT;
         rows = rows.map(deleted -> ModelRows.NONE);
         version = 0;

@@ -155,6 +155,26 @@ public final class ModelPartitionStore implements PartitionStore {
         items.values().forEach(held -> held.becomeOwnedBy(rules.afterRestart(held.own())));
     }
 
+    synchronized Optional<Home> customer(String customerId) {
+        return Optional.ofNullable(customers.get(customerId));
+    }
+
+    synchronized void setCustomer(String customerId, Home home) {
+        customers.put(customerId, home);
+    }
+
+    /** Returns a step that takes all items and customers back to their present state. */
+    synchronized Runnable backUp() {
+        List<ModelItem> keptItems = items.values().stream().map(ModelItem::copy).toList();
+        Map<String, Home> keptCustomers = Map.copyOf(customers);
+        return () -> {
+            items.clear();
+            keptItems.forEach(this::restore);
+            customers.clear();
+            customers.putAll(keptCustomers);
+        };
+    }
+
     /** Returns to an earlier state of one item. */
     synchronized void restore(ModelItem backup) {
         items.put(backup.id, backup);

@@ -41,8 +41,13 @@ final class Seed {
         world.log(() -> "faults: " + world.profile());
         cluster.start();
         Rollback rollback = new Rollback(cluster);
+        Setback setback = new Setback(cluster);
+        if (world.endsWithSetback) {
+            cluster.invariants.add(setback::requireNoAlarm);
+        }
         runUntil(world, cluster, world.backUpMicros(TURMOIL_MICROS));
         rollback.backUp();
+        setback.backUp();
         runUntil(world, cluster, TURMOIL_MICROS);
         cluster.calm();
         // What is still under way may come late, but must not do harm.
@@ -57,6 +62,8 @@ final class Seed {
         cluster.invariants.checkEnd();
         if (world.endsWithRollback) {
             rollback.run();
+        } else if (world.endsWithSetback) {
+            setback.run();
         }
     }
 

@@ -25,6 +25,9 @@ final class World {
     /** Two of five seeds end with a {@link Rollback}. */
     final boolean endsWithRollback;
 
+    /** Another one ends with a {@link Setback}. */
+    final boolean endsWithSetback;
+
     /** In every seventh seed, processes are often late with the steps of a handover that a later handover can overtake. */
     final boolean hasSlowHandovers;
 
@@ -47,6 +50,7 @@ final class World {
         this.parks = seed % 3 != 1;
         this.hasEarlierRelease = seed % 3 == 2;
         this.endsWithRollback = seed % 5 < 2;
+        this.endsWithSetback = seed % 5 == 2 && bug.map(Setback.BUGS::contains).orElse(true);
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.dice = new Dice(seed);

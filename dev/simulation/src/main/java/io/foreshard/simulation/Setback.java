@@ -1,0 +1,226 @@
+package io.foreshard.simulation;
+
+import static java.util.Objects.requireNonNull;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.recovery.Correction;
+import io.foreshard.core.recovery.Discrepancy;
+import io.foreshard.core.recovery.Evidence;
+import io.foreshard.core.recovery.ItemRecord;
+import io.foreshard.core.recovery.Reconciliation;
+import io.foreshard.core.recovery.StoreAudit;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Role;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The last act of a seed: while an item moves, a whole store returns to an earlier state, or etcd is lost. The shipped audit must leave no second home, and the
+ * shipped repair, which is interrupted again and again, must end with one home that has the newest data. Until then, neither may find a fault. Mutable; belongs
+ * to one thread.
+ */
+final class Setback {
+
+    /** Seeds with any other bug leave this act out, so that the invariants of the protocol have to find it. */
+    static final Set<Bug> BUGS = Set.of(
+            Bug.AUDIT_IGNORES_ITEMS,
+            Bug.AUDIT_IGNORES_CUSTOMERS,
+            Bug.AUDIT_IGNORES_MIGRATIONS,
+            Bug.REPAIR_IGNORES_OLD_COPIES);
+
+    private static final long WATCHED_MICROS = 4_000_000;
+    private static final int MAX_PASSES = 100;
+
+    private final Cluster cluster;
+    private final World world;
+    private final ModelRecords records;
+    private final Map<StoreServer, Runnable> backups = new HashMap<>();
+
+    Setback(Cluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.records = new ModelRecords(cluster);
+    }
+
+    void backUp() {
+        cluster.stores.forEach(server -> backups.put(server, server.store.backUp()));
+    }
+
+    /** A move back leaves the old copy without a migration for a moment, and a customer who is being handed over is not judged. */
+    void requireNoAlarm() {
+        records.noteMoves();
+        for (Evidence evidence : records.all()) {
+            List<Object> alarms = new ArrayList<>();
+            cluster.stores.forEach(store -> alarms.addAll(audit(evidence, store)));
+            new Reconciliation(evidence, Long.MAX_VALUE)
+                    .discrepancies().stream()
+                            .filter(one -> !one.kind().isSpareCopy() && one.kind() != Discrepancy.Kind.UNKNOWN)
+                            .forEach(alarms::add);
+            if (!alarms.isEmpty()) {
+                throw new Violation("stores that have lost nothing raise no alarm", alarms + " for " + evidence);
+            }
+        }
+    }
+
+    /** The cluster must be quiet. */
+    void run() {
+        if (world.dice.chance(0.3)) {
+            backUp();
+        }
+        beginMove();
+        world.hasRolledBack = true;
+        if (world.dice.chance(0.2)) {
+            world.log(() -> "etcd is lost");
+            records.loseEtcd();
+        } else {
+            restore(world.dice.pick(cluster.stores));
+            runUntil(() -> {
+                requireNoSecondHome();
+                return false;
+            });
+        }
+        Map<ItemId, Long> newest =
+                cluster.items().stream().collect(Collectors.toMap(item -> item, this::newestVersion));
+        long lastEpochBefore = cluster.etcd.revision();
+        repair();
+        requireNoSecondHome();
+        // A home that has lost only writes has been serving all along, and keeps what it has.
+        cluster.items()
+                .forEach(item -> requireHome(
+                        item,
+                        cluster.map
+                                .entry(item)
+                                .filter(home -> home.epoch() > lastEpochBefore)
+                                .map(home -> newest.get(item))
+                                .orElse(Math.min(1, newest.getOrDefault(item, 0L)))));
+    }
+
+    private void beginMove() {
+        ItemId item = world.dice.pick(cluster.items());
+        Home before = cluster.map.home(item);
+        StoreServer source = cluster.store(before.partition());
+        StoreServer target = world.dice.pick(
+                cluster.stores.stream().filter(store -> store != source).toList());
+        cluster.planner.request(item, before, target.id(), Optional.empty());
+        Role awaited = world.dice.pick(List.of(Role.SHADOW, Role.FROZEN, Role.PREPARED, Role.OWNER));
+        StoreServer watched = awaited == Role.FROZEN ? source : target;
+        runUntil(() -> watched.store.item(item).own().role() == awaited);
+    }
+
+    /** No process uses a store before its audit, so the two are one step. Answers that it has sent before still arrive. */
+    private void restore(StoreServer store) {
+        world.log(() -> store.id() + " returns to an earlier state");
+        requireNonNull(backups.get(store)).run();
+        if (!world.has(Bug.AUDIT_IGNORES_MIGRATIONS)) {
+            cluster.records().stream()
+                    .filter(stored -> StoreAudit.mustAbort(
+                            stored,
+                            store.id(),
+                            ModelRecords.recordOf(
+                                    store.store.item(stored.record().item()))))
+                    .forEach(records::abort);
+        }
+        correctUntilDone(evidence -> audit(evidence, store).stream()
+                .filter(step -> !world.has(
+                        step instanceof Correction.SetHome ? Bug.AUDIT_IGNORES_CUSTOMERS : Bug.AUDIT_IGNORES_ITEMS))
+                .toList());
+    }
+
+    private static List<Correction> audit(Evidence evidence, StoreServer store) {
+        return new StoreAudit(
+                        store.id(),
+                        evidence.rule(),
+                        evidence.map(),
+                        requireNonNull(evidence.stores().get(store.id())))
+                .corrections();
+    }
+
+    private void repair() {
+        correctUntilDone(evidence -> new Reconciliation(asRead(evidence), records.freshEpoch())
+                .discrepancies().stream()
+                        .filter(one -> one.kind() != Discrepancy.Kind.STALE_COPY)
+                        .flatMap(one -> one.corrections().stream())
+                        .toList());
+    }
+
+    private Evidence asRead(Evidence evidence) {
+        if (world.has(Bug.REPAIR_IGNORES_OLD_COPIES)) {
+            evidence.stores()
+                    .values()
+                    .forEach(store -> store.items()
+                            .replaceAll((item, held) ->
+                                    held.own().role() == Role.RELEASED ? new ItemRecord(held.own(), 0) : held));
+        }
+        return evidence;
+    }
+
+    /** Each pass ends after some of its steps, as a crash would end it. */
+    private void correctUntilDone(Function<Evidence, List<Correction>> decide) {
+        for (int pass = 0; pass < MAX_PASSES; pass++) {
+            List<Correction> steps =
+                    records.all().stream().map(decide).flatMap(List::stream).toList();
+            if (steps.isEmpty()) {
+                return;
+            }
+            steps.stream().limit(1L + world.dice.below(steps.size())).forEach(records::apply);
+        }
+        throw new Violation("audits and repairs end", records.all().toString());
+    }
+
+    /** An item that nobody has written yet shows where its customer's new items would be accepted. */
+    private void requireNoSecondHome() {
+        Stream<ItemId> unwritten = cluster.values().stream().map(item -> new ItemId(item.customerId(), "unwritten"));
+        Stream.concat(cluster.items().stream(), unwritten).forEach(item -> {
+            for (StoreServer store : cluster.stores) {
+                OwnerRecord held = store.store.item(item).effective();
+                if (held.role() == Role.OWNER && !cluster.map.home(item).equals(new Home(store.id(), held.epoch()))) {
+                    throw new Violation(
+                            "no second home accepts writes",
+                            store.id() + " has " + item + " as " + held + ", and the map names "
+                                    + cluster.map.home(item));
+                }
+            }
+        });
+    }
+
+    /** The repair leaves alone a migration that an executor can still complete. */
+    private void requireHome(ItemId item, long newest) {
+        BooleanSupplier isServed = () -> cluster.store(cluster.map.home(item).partition())
+                        .store
+                        .item(item)
+                        .effective()
+                        .role()
+                == Role.OWNER;
+        runUntil(isServed);
+        ModelItem held = cluster.store(cluster.map.home(item).partition()).store.item(item);
+        if (!isServed.getAsBoolean() || held.version() < newest) {
+            throw new Violation(
+                    "a repair leaves one home with the newest data",
+                    item + " is " + held.own() + " with version " + held.version() + " of " + newest);
+        }
+    }
+
+    private long newestVersion(ItemId item) {
+        return cluster.stores.stream()
+                .mapToLong(
+                        store -> ModelRecords.recordOf(store.store.item(item)).version())
+                .max()
+                .orElseThrow();
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        long untilMicros = world.scheduler.nowMicros() + WATCHED_MICROS;
+        while (!condition.getAsBoolean() && world.scheduler.step(untilMicros)) {
+            records.noteMoves();
+        }
+    }
+}
