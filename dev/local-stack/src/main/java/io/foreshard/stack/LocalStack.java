@@ -206,10 +206,20 @@ public final class LocalStack implements AutoCloseable {
      * @throws StackException if it has none
      */
     public void failOver(String name) throws InterruptedException {
+        ReplicatedStore store = replicated(name);
+        supervision.replace(store, () -> store.failOver(proxy()));
+    }
+
+    /** From now on, the next {@link #failOver} of this store loses all that is written. */
+    public void letStandbyLag(String name) {
+        replicated(name).letStandbyLag();
+    }
+
+    private ReplicatedStore replicated(String name) {
         if (!(component(name) instanceof ReplicatedStore store)) {
             throw new StackException(name + " has no standby");
         }
-        supervision.replace(store, () -> store.failOver(proxy()));
+        return store;
     }
 
     @Override

@@ -75,6 +75,11 @@ public final class PostgresServer extends Server {
         });
     }
 
+    /** Starts a standby of this server, with its settings and on a free port. */
+    public PostgresServer startStandbyIn(Path folder) {
+        return startStandby(folder, options.withPort(0), this);
+    }
+
     /** Stops it if it runs, drops its data and starts it as a standby on the same port. */
     public void restartAsStandbyOf(PostgresServer primary) {
         stop();

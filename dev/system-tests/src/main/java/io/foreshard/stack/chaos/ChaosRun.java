@@ -30,6 +30,18 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
     private static final Duration AFTERMATH = Duration.ofSeconds(5);
 
     ChaosResult run() throws IOException, InterruptedException {
+        List<Violation> ofFailover;
+        try (Operator operator = new Operator(stack, progress::log)) {
+            if (plan.kinds().contains(FaultKind.STORE_FAILOVER)) {
+                new LaggingFailover(stack, operator, progress).run();
+            }
+            ofFailover = operator.violations();
+        }
+        ChaosResult result = runUnderLoad();
+        return result.with(result.purchases(), ofFailover);
+    }
+
+    private ChaosResult runUnderLoad() throws IOException, InterruptedException {
         OpenRegions regions = chooseRegions();
         if (!plan.tables()) {
             return run(regions, List.of(), List.of(), () -> {});
@@ -87,6 +99,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
             List<Violation> misplaced = residency.end();
             Interventions.Counts counts = interventions.audit();
+            operator.repeat("reconcile", "it does not find one home for each customer", operator::requireNoAlarm);
             return new ChaosResult(
                     plan,
                     done,

@@ -64,7 +64,7 @@ final class Interventions implements AutoCloseable {
 
     void start(Duration untilEvacuation) {
         rounds.start(() -> repeat(policies::changeOnce, policies::mayEnd));
-        rounds.start(() -> repeat(erasures::eraseOne, () -> erasures.count() > 0));
+        rounds.start(() -> repeat(this::eraseAndReconcile, () -> erasures.count() > 0));
         evacuation.start(() -> {
             long dueNanos = System.nanoTime() + untilEvacuation.toNanos();
             TimeUnit.NANOSECONDS.sleep(untilEvacuation.minus(NOTICE).toNanos());
@@ -72,6 +72,11 @@ final class Interventions implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
             evacuate();
         });
+    }
+
+    private void eraseAndReconcile() throws InterruptedException {
+        erasures.eraseOne();
+        boolean unused = operator.requireNoAlarm();
     }
 
     private void repeat(Tasks.Task round, BooleanSupplier mayEnd) throws InterruptedException {

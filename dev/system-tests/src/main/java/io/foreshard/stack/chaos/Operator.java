@@ -48,12 +48,26 @@ final class Operator implements AutoCloseable {
     boolean run(String... words) throws InterruptedException {
         String command = "foreshard " + String.join(" ", words);
         return repeat(command, "it does not succeed; the log has its output", () -> {
-            Programs.Result result = stack.installed().foreshard(stack.configurationFile(), words);
+            Programs.Result result = once(words);
             List<String> lines = result.output().lines().toList();
             String end = String.join(" ", lines.subList(Math.max(0, lines.size() - 2), lines.size()));
             log.accept(command + (result.exitCode() == 0 ? ": done" : ": exit code " + result.exitCode() + ", " + end));
             return result.exitCode() == 0;
         });
+    }
+
+    Programs.Result once(String... words) {
+        return stack.installed().foreshard(stack.configurationFile(), words);
+    }
+
+    /** Runs {@code foreshard reconcile}, which must find no fault where no store has lost anything. Returns whether it could look at every customer. */
+    boolean requireNoAlarm() {
+        String report = once("reconcile").output();
+        report.lines()
+                .filter(line -> line.matches(
+                        "(TWO_HOMES|NO_HOME|LOST|ERASED|MISSING_RECORD|INTERRUPTED|Partition|etcd is older) .*"))
+                .forEach(line -> note(Kind.DOUBLE_OWNER, "reconcile", line));
+        return report.contains("Each has one home.");
     }
 
     /** Repeats a step until it succeeds, and returns false if it is stuck. */
@@ -71,6 +85,10 @@ final class Operator implements AutoCloseable {
     /** Gives all steps {@link #PATIENCE} from now on. No fault may be under way. */
     void startDeadline() {
         deadlineNanos = OptionalLong.of(System.nanoTime() + PATIENCE.toNanos());
+    }
+
+    void endDeadline() {
+        deadlineNanos = OptionalLong.empty();
     }
 
     void note(Kind kind, String key, String story) {

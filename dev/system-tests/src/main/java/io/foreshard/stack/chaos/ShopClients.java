@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 
 /** Customers of a shop who buy all the time while their rows migrate, and the check of all that they saw. For one thread. */
@@ -32,7 +31,6 @@ public final class ShopClients implements AutoCloseable {
     private final List<ForeshardDataSource> dataSources;
     private final List<Shopper> shoppers = new ArrayList<>();
     private final Tasks threads = new Tasks("chaos-shopper", CUSTOMERS);
-    private final Semaphore buying = new Semaphore(CUSTOMERS, true);
     private volatile boolean stopped;
 
     /** The customers buy in one region each. */
@@ -82,22 +80,7 @@ public final class ShopClients implements AutoCloseable {
 
     private void work(Shopper shopper) throws InterruptedException {
         while (!stopped) {
-            buying.acquire();
-            try {
-                shopper.buyAndPause();
-            } finally {
-                buying.release();
-            }
-        }
-    }
-
-    /** Runs this while no customer is buying. */
-    public void whileClosed(Runnable work) throws InterruptedException {
-        buying.acquire(CUSTOMERS);
-        try {
-            work.run();
-        } finally {
-            buying.release(CUSTOMERS);
+            shopper.buyAndPause();
         }
     }
 

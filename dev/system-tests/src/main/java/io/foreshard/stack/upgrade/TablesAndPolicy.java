@@ -32,6 +32,7 @@ final class TablesAndPolicy implements AutoCloseable {
     private static final int INSTALL_ATTEMPTS = 3;
 
     private final LocalStack stack;
+    private final Release earlier;
     private final ProgressLog progress;
     private final ShopClients shop;
     private final Residency residency;
@@ -40,6 +41,7 @@ final class TablesAndPolicy implements AutoCloseable {
     /** Creates and adopts the shop's tables. */
     TablesAndPolicy(LocalStack stack, CheckedLoad load, long seed, ProgressLog progress) {
         this.stack = stack;
+        this.earlier = stack.installed();
         this.progress = progress;
         this.shop = new ShopClients(stack, seed);
         this.residency = new Residency(stack, load, seed, progress::log);
@@ -59,17 +61,20 @@ final class TablesAndPolicy implements AutoCloseable {
         awaitMove();
     }
 
-    /** Installs the table group as the release that runs now needs it, and returns when a customer has moved. */
+    /** Takes the manual's step for the table group, which the way back leaves out, and returns when a customer has moved. */
     void reinstall() throws InterruptedException {
         if (stack.installed().equals(Release.CURRENT)) {
             requireInstallation();
-        } else {
-            // An earlier release must work with the later functions. Its own installation deadlocks with purchases, so
-            // the manual asks for a quiet moment.
-            awaitMove();
-            shop.whileClosed(this::requireInstallation);
         }
         awaitMove();
+    }
+
+    /** The installation of an earlier release deadlocks with purchases and with its own executors, so the manual asks for a moment without either. */
+    private void installBothReleases() {
+        for (Release release : List.of(earlier, Release.CURRENT)) {
+            stack.install(release);
+            requireInstallation();
+        }
     }
 
     private void requireInstallation() {
@@ -117,6 +122,7 @@ final class TablesAndPolicy implements AutoCloseable {
     List<Violation> end() throws InterruptedException {
         shop.stop();
         progress.log(shop.purchases() + " purchases in the shop");
+        installBothReleases();
         violations.addAll(shop.check());
         violations.addAll(residency.end());
         return List.copyOf(violations);

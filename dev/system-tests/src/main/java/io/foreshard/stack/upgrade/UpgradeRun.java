@@ -1,8 +1,12 @@
 package io.foreshard.stack.upgrade;
 
+import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
 import io.foreshard.stack.TopicTail;
@@ -99,8 +103,20 @@ final class UpgradeRun {
         afterChange.run();
         pause(load, "this build again");
 
+        requireStamps();
         violations.addAll(scores.violations());
         return load.end(STALENESS_BOUND).with(violations);
+    }
+
+    private void requireStamps() {
+        try (DirectStores stores = DirectStores.open(stack.configuration())) {
+            KnownStores known = new StoreRegister(stores.etcd()).read().known();
+            stack.configuration().partitions().keySet().stream()
+                    .filter(partition -> known.of(partition).isEmpty()
+                            || new Setbacks(stores.etcd()).of(partition).isPresent())
+                    .forEach(partition -> violations.add(new Violation(
+                            Violation.Kind.STUCK, partition.name(), "it has no stamp, or is said to have gone back")));
+        }
     }
 
     private Savepoint stopJobs() {

@@ -20,6 +20,7 @@ import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
+import io.foreshard.servers.Server;
 import io.foreshard.servers.SharedKafka;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -49,7 +50,7 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /**
  * A table group and items on real servers, with partitions that come and go. A partition's name begins with its region, eu or us. One whose name
- * ends in {@code redis} is a Redis; the others are databases of one PostgreSQL server. Services run in processes of their own. For one thread.
+ * ends in {@code redis} is a Redis, and one that ends in {@code pg} has a PostgreSQL server of its own; the others are databases of one PostgreSQL server. Services run in processes of their own. For one thread.
  */
 @SuppressWarnings("try") // a test that is interrupted while it stops its servers ends all the same
 final class ShopDeployment implements AutoCloseable {
@@ -69,6 +70,7 @@ final class ShopDeployment implements AutoCloseable {
             "us",
             opened(PortLease.take()).port());
     private final Map<String, String> partitions = new TreeMap<>();
+    private final Map<String, Server> ownServers = new TreeMap<>();
     private final Map<String, String> caches = new TreeMap<>();
     private final Map<String, String> capacities = new TreeMap<>();
     private final Map<String, ChildProcess> services = new LinkedHashMap<>();
@@ -95,9 +97,13 @@ final class ShopDeployment implements AutoCloseable {
             String region = "region: " + name.substring(0, 2) + ", host: 127.0.0.1, ";
             if (name.endsWith("redis")) {
                 RedisServer redis = opened(RedisServer.start(folder.resolve(name), RedisOptions.relaxedStore()));
+                ownServers.put(name, redis);
                 partitions.put(name, region + "kind: redis, port: " + redis.port());
             } else {
-                postgres.execute("CREATE DATABASE " + database(name) + ";");
+                if (name.endsWith("pg")) {
+                    ownServers.put(name, opened(PostgresServer.start(folder.resolve(name))));
+                }
+                postgresOf(name).execute("CREATE DATABASE " + database(name) + ";");
                 sql(
                         name,
                         "CREATE TABLE public.accounts (id text PRIMARY KEY, balance bigint NOT NULL DEFAULT 0, note text)");
@@ -106,12 +112,32 @@ final class ShopDeployment implements AutoCloseable {
                         region
                                 + "kind: postgres, port: %d, user: '%s', password: '%s', database: %s"
                                         .formatted(
-                                                postgres.port(), postgres.user(), postgres.password(), database(name)));
+                                                postgresOf(name).port(),
+                                                postgres.user(),
+                                                postgres.password(),
+                                                database(name)));
             }
         }
         configure();
         run("init");
         run("tables", "install", "shop");
+    }
+
+    Server server(String partition) {
+        return ownServers.getOrDefault(partition, postgres);
+    }
+
+    PostgresServer postgresOf(String partition) {
+        return (PostgresServer) server(partition);
+    }
+
+    EtcdServer etcd() {
+        return etcd;
+    }
+
+    /** Returns a path in the deployment's folder. */
+    Path path(String name) {
+        return folder.resolve(name);
     }
 
     /** Takes a partition out of the configuration, so that nothing finds its data after the next restart. */
@@ -155,7 +181,8 @@ final class ShopDeployment implements AutoCloseable {
         return partition.replace('-', '_');
     }
 
-    private void configure() throws IOException {
+    /** Writes the configuration, without the options that were set. */
+    void configure() throws IOException {
         String stores = partitions.entrySet().stream()
                 .map(one -> "%s: {%s, maximumConnections: 4, capacity: %s}"
                         .formatted(one.getKey(), one.getValue(), capacities.getOrDefault(one.getKey(), "0B")))
@@ -219,7 +246,7 @@ final class ShopDeployment implements AutoCloseable {
         services.put(name, opened(ChildProcess.start(ChildProcess.Spec.of(name, command, folder.path(), log))));
     }
 
-    private int port(String region) {
+    int port(String region) {
         return requireNonNull(sidecarPorts.get(region));
     }
 
@@ -240,7 +267,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     Connection connectToPartition(String partition) throws SQLException {
-        String url = "jdbc:postgresql://" + postgres.endpoint() + "/" + database(partition);
+        String url = "jdbc:postgresql://" + postgresOf(partition).endpoint() + "/" + database(partition);
         return DriverManager.getConnection(url, postgres.user(), postgres.password());
     }
 

@@ -1,0 +1,467 @@
+package io.foreshard.stack.residency;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.controlplane.recovery.MapRepairs;
+import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
+import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.operations.Servers;
+import io.foreshard.servers.Await;
+import io.foreshard.servers.PostgresOptions;
+import io.foreshard.servers.PostgresServer;
+import io.foreshard.servers.RedisOptions;
+import io.foreshard.servers.RedisServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/**
+ * Stores and etcd go back, are replaced or are lost under running services, and the runbook's commands bring the deployment back. The tests share it: each has
+ * customers of its own, and must leave it without a fault. Every customer has a key and a row, which move together.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RecoveryIT {
+
+    private static final String EU = "eu-pg";
+    private static final String US = "us-1";
+    private static final String REDIS = "us-redis";
+    private static final String IN_DOUBT = "is in doubt";
+
+    private ShopDeployment deployment;
+    private ForeshardDataSource shop;
+    private String region = "eu";
+
+    @BeforeAll
+    void start() throws Exception {
+        deployment = new ShopDeployment(EU, US, REDIS);
+        List.of(EU, US)
+                .forEach(partition ->
+                        deployment.sql(partition, "ALTER TABLE public.accounts ADD number bigserial UNIQUE"));
+        deployment.run("tables", "sequences", "shop");
+        deployment.restart("eu");
+        shop = deployment.dataSource("eu");
+        awaitStamps();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        deployment.close();
+    }
+
+    @AfterEach
+    void nothingIsLeftToRepair() {
+        assertContains(deployment.run("reconcile"), "Each has one home.");
+        deployment.run("check");
+    }
+
+    @Test
+    @Order(1)
+    void aCrashNeedsNoOperatorAndNoEtcd() throws Exception {
+        write("crash", "kept");
+        move("crash", REDIS);
+        create("neighbour", "kept");
+        deployment.etcd().stop();
+        for (String partition : List.of(EU, REDIS)) {
+            deployment.server(partition).kill();
+            deployment.server(partition).restart();
+        }
+
+        expect("crash", "kept");
+        expect("neighbour", "kept");
+        deployment.etcd().restart();
+        awaitStamps();
+    }
+
+    @Test
+    @Order(2)
+    void aRestoredPartitionGetsNoSecondHomeAndServesNothingErased() throws Exception {
+        for (String customer : List.of("stays", "leaves", "arrives", "erased")) {
+            create(customer, "night");
+        }
+        move("arrives", US);
+        Backups.take(deployment.server(EU), deployment.path("night"));
+        write("arrives", "morning");
+        create("new", "day");
+        move("new", US);
+        move("leaves", US);
+        move("arrives", EU);
+        deployment.run("erase", "erased", "--yes", "--timeout", "1");
+
+        Backups.restore(deployment.server(EU), deployment.path("night"));
+
+        // The data source has last served this customer in the restored partition.
+        write("leaves", "after");
+        assertEquals(List.of("after"), deployment.sql(US, "SELECT note FROM public.accounts WHERE id = 'leaves'"));
+        expect("stays", "night");
+        expect("new", "day");
+        expectRefusal("arrives");
+        expectRefusal("erased");
+        assertContains(failing("status", "--timeout", "1"), "moves among them; run foreshard reconcile");
+        assertContains(
+                failing("reconcile"),
+                "may lack writes since",
+                "NO_HOME         arrives:shop",
+                "ERASED          erased:shop");
+
+        assertContains(repair(), "STALE_COPY      leaves:shop", "continues above");
+
+        expect("arrives", "morning");
+        expect("leaves", "after");
+        assertEquals(
+                List.of("leaves", "stays"),
+                deployment.sql(
+                        EU, "SELECT id FROM public.accounts WHERE note = 'night' AND id <> 'arrives' ORDER BY 1"));
+        assertEquals("null", get("erased:cart"));
+        write("erased", "anew");
+        move("erased", US); // it would collide with the number that "new" has drawn
+        repair("--discard-stale");
+        move("leaves", EU);
+        expect("leaves", "after");
+    }
+
+    @Test
+    @Order(3)
+    void afterARecoveryToAPointInTimeTheOldCopyBecomesTheHomeAgain() throws Exception {
+        write("point", "before");
+        move("point", US);
+        PostgresServer primary = deployment.postgresOf(EU);
+        PostgresOptions untilThen = PostgresOptions.relaxed()
+                .with("recovery_target_name", "then")
+                .with("recovery_target_action", "promote");
+        try (PostgresServer recovering = PostgresServer.startStandby(deployment.path("point"), untilThen, primary)) {
+            create("early", "replayed");
+            deployment.sql(EU, "SELECT pg_create_restore_point('then')");
+            write("point", "moved");
+            move("point", EU);
+            write("point", "lost");
+            deployment.await(
+                    "the recovery", () -> Files.readString(recovering.log()).contains("archive recovery complete"));
+        }
+
+        Backups.restore(primary, deployment.path("point"));
+
+        expect("early", "replayed");
+        expectRefusal("point");
+        assertContains(repair(), "NO_HOME         point:cart", "us-1 has it as of");
+        expect("point", "moved");
+    }
+
+    @Test
+    @Order(4)
+    void aRestoredRedisIsFencedAndRepairedAlike() throws Exception {
+        for (String customer : List.of("out", "in", "gone")) {
+            create(customer, "night");
+        }
+        move("out", REDIS);
+        move("gone", REDIS);
+        Backups.take(deployment.server(REDIS), deployment.path("redis-night"));
+        move("out", EU);
+        move("in", REDIS);
+        write("out", "day");
+        deployment.run("erase", "gone", "--yes", "--timeout", "1");
+
+        Backups.restore(deployment.server(REDIS), deployment.path("redis-night"));
+
+        assertContains(failing("check"), "FAILED  partition us-redis");
+        assertContains(get("in:cart"), IN_DOUBT);
+        List<ItemId> keys = List.of(ItemId.parse("gone:cart"), ItemId.parse("out:cart"));
+        assertEquals(
+                List.of(List.of(), List.of(EU)),
+                List.copyOf(deployment.owners(keys).values()));
+        repair("--discard-stale");
+        expect("in", "night");
+        expect("out", "day");
+        assertEquals("null", get("gone:cart"));
+    }
+
+    @Test
+    @Order(5)
+    void swappedAddressesAndAStagingCopyAreRefused() throws Exception {
+        create("real", "production");
+        dump(US, "staging");
+        deployment.set("partitions.us-1.database", "staging");
+        try {
+            assertContains(failing("check"), "FAILED  partition us-1: has a copy of its store");
+            assertContains(failing("erase", "real", "--yes"), "nothing was changed");
+            deployment.restart("eu");
+            String unused = failing("migrate", "real:cart", "--to", US, "--wait", "--timeout", "20");
+            assertContains(get("point:cart"), "partition us-1 has a copy of its store");
+            expect("real", "production");
+
+            deployment.set("partitions.us-1.database", "eu_pg");
+            deployment.set("partitions.us-1.port", deployment.server(EU).port());
+            deployment.set("partitions.eu-pg.database", "us_1");
+            deployment.set("partitions.eu-pg.port", deployment.server(US).port());
+            assertContains(failing("check"), "addresses are swapped");
+        } finally {
+            deployment.configure();
+            deployment.restart("eu");
+        }
+    }
+
+    /** The customer would be in neither backup if it could move between the two. */
+    @Test
+    @Order(6)
+    void backupsDuringAPauseHaveNoGapAndGiveOneCustomerBack() throws Exception {
+        write("commuter", "saved");
+        move("commuter", US);
+        deployment.run("pause", "--reason", "backup");
+        dump(EU, "side");
+        String unused = failing("migrate", "commuter:shop", "--to", EU, "--wait", "--timeout", "2");
+        dump(US, "side");
+        deployment.run("resume");
+        write("commuter", "spoilt");
+        String folder = deployment.path("commuter").toString();
+
+        assertContains(
+                deployment.run("export", folder, "--customer", "commuter", "--partition", US, "--database", "side"),
+                "1 key and 1 row");
+
+        assertContains(load(folder), "0 keys and 0 rows; 2 skipped");
+        expect("commuter", "spoilt");
+        assertContains(load(folder, "--overwrite"), "1 key and 1 row");
+        expect("commuter", "saved");
+        deployment.run("erase", "commuter", "--yes", "--timeout", "1");
+        assertContains(load(folder), "has been erased", "0 keys and 0 rows");
+    }
+
+    @Test
+    @Order(7)
+    void anExportLoadsIntoPlainServersAndAnImportObeysPolicies() throws Exception {
+        String odd = "tab\t\\.\n-- customer x\r\nä";
+        write("odd", odd);
+        try (Jedis sidecar = deployment.connect("eu")) {
+            sidecar.select(3);
+            sidecar.hset("plain", Map.of("a", "1", "b", odd));
+            sidecar.pexpireAt("plain", 4_000_000_000_000L);
+            Path folder = deployment.path("all");
+            deployment.run("export", folder.toString());
+            assertLoadsIntoPlainServers(folder, odd);
+
+            sidecar.del("plain");
+            ShopDeployment.sql(shop, "odd", "DELETE FROM public.accounts WHERE id = 'odd'");
+            deployment.run("policy", "set", "america", "--customers", "odd", "--regions", "us");
+            assertContains(load(folder.toString()), "Imported 1 key and 1 row");
+
+            assertEquals(Map.of("a", "1", "b", odd), sidecar.hgetAll("plain"));
+            assertEquals(List.of(odd), deployment.sql(US, "SELECT note FROM public.accounts WHERE id = 'odd'"));
+            assertEquals(List.of(), deployment.sql(EU, "SELECT note FROM public.accounts WHERE id = 'odd'"));
+            Files.writeString(folder.resolve("shop.sql"), "");
+            assertContains(failing("import", folder.toString()), "differs from its checksum");
+        }
+    }
+
+    private void assertLoadsIntoPlainServers(Path folder, String odd) {
+        try (RedisServer plain = RedisServer.start(
+                        deployment.path("plain-redis"),
+                        RedisOptions.relaxedStore().with("databases", "16"));
+                Jedis redis = new Jedis("127.0.0.1", plain.port())) {
+            assertContains(
+                    Backups.shell("redis-cli -p %d --pipe < %s/keys.resp".formatted(plain.port(), folder)),
+                    "errors: 0");
+            assertEquals(List.of(odd, "kept", "moved"), redis.mget("odd:cart", "crash:cart", "point:cart"));
+            redis.select(3);
+            assertEquals(odd, redis.hget("plain", "b"));
+            assertEquals(4_000_000_000_000L, redis.pexpireTime("plain"));
+        }
+        deployment.postgresOf(US).execute("CREATE DATABASE plain;");
+        deployment.sql(
+                "plain", "CREATE TABLE accounts (id text PRIMARY KEY, balance bigint, note text, number bigint)");
+        String unused = Backups.shell(Backups.tool("psql", deployment.postgresOf(US), "plain")
+                + " -v ON_ERROR_STOP=1 -1 -f " + folder + "/shop.sql");
+        assertEquals(
+                List.of("after", odd),
+                deployment.sql("plain", "SELECT note FROM accounts WHERE id IN ('leaves', 'odd') ORDER BY id"));
+    }
+
+    @Test
+    @Order(8)
+    void aRestoredEtcdIsNoticedAndGetsItsMapBack() throws Exception {
+        create("later", "kept");
+        Backups.take(deployment.etcd(), deployment.path("etcd-night"));
+        awaitStamps();
+        move("later", US);
+        deployment.run("tables", "sign-up", "rowless:shop", "--region", "us", "--wait");
+        awaitStamps();
+
+        Backups.restore(deployment.etcd(), deployment.path("etcd-night"));
+
+        assertContains(failing("check"), "is newer than etcd");
+        assertContains(deployment.run("map", "restore"), "us-1: 4 entries were missing or outdated");
+        assertContains(repair(), "FORGOTTEN_COPY  later:shop");
+        assertEquals(List.of(), deployment.sql(EU, "SELECT id FROM public.accounts WHERE id = 'later'"));
+        assertContains(deployment.run("map", "get", "rowless:shop"), US);
+        move("later", EU);
+        expect("later", "kept");
+    }
+
+    @Test
+    @Order(9)
+    void aLostEtcdIsRebuiltFromTheStores() throws Exception {
+        deployment.loseEtcd();
+
+        assertContains(repair(), "etcd is older than the stores", "MAP_BEHIND");
+
+        deployment.run("init");
+        expect("crash", "kept");
+        expect("point", "moved");
+        move("point", EU);
+    }
+
+    @Test
+    @Order(10)
+    void aDeadPartitionIsGivenUpAndStaysOutIfItReturns() throws Exception {
+        assertContains(failing("reconcile", "--lost", EU), "answers, so it is not lost");
+        deployment.server(EU).stop();
+        assertContains(failing("reconcile"), "nothing was compared", "--lost");
+
+        assertContains(repair("--lost", EU), "NO_HOME         point:shop", "LOST            later:shop", "is given up");
+
+        deployment.server(EU).restart();
+        assertContains(failing("check"), "was given up as lost");
+        deployment.remove(EU);
+        deployment.restart("us");
+        region = "us";
+        shop = deployment.dataSource(region);
+        expect("point", "moved");
+        expect("new", "day");
+        for (String customer : List.of("later", "a", "b", "c", "d", "e", "f")) {
+            write(customer, "fresh");
+        }
+    }
+
+    /** While a sidecar takes its own partition for down, it creates new customers elsewhere. */
+    private void create(String customer, String value) throws Exception {
+        write(customer, value);
+        move(customer, EU);
+    }
+
+    private void write(String customer, String value) throws Exception {
+        assertEquals("OK", ask(sidecar -> sidecar.set(customer + ":cart", value)));
+        ShopDeployment.sql(
+                shop,
+                customer,
+                "INSERT INTO public.accounts (id, note) VALUES ('%s', '%s') ON CONFLICT (id) DO UPDATE SET note = excluded.note"
+                        .formatted(customer, value));
+    }
+
+    private void expect(String customer, String value) throws Exception {
+        assertEquals(value, get(customer + ":cart"));
+        assertEquals(
+                List.of(value),
+                ShopDeployment.sql(shop, customer, "SELECT note FROM public.accounts WHERE id = '" + customer + "'"));
+    }
+
+    private void expectRefusal(String customer) throws Exception {
+        assertContains(get(customer + ":cart"), "UNAVAILABLE", IN_DOUBT, "run foreshard reconcile");
+        var refused = assertThrows(
+                IllegalStateException.class,
+                () -> deployment.sql(EU, "SELECT foreshard_tables.enter('shop', '" + customer + "')"));
+        assertContains(refused.toString(), "FS001", IN_DOUBT);
+    }
+
+    private String get(String key) throws Exception {
+        return ask(sidecar -> String.valueOf(sidecar.get(key)));
+    }
+
+    /** Returns the first answer that is a value or a refusal in doubt. Other errors belong to a store that is restarting. */
+    private String ask(Function<Jedis, String> command) throws Exception {
+        AtomicReference<String> answer = new AtomicReference<>("");
+        Await.atMost(Duration.ofMinutes(1))
+                .everyMillis(100)
+                .until(() -> "an answer after " + answer + deployment.logs(), () -> {
+                    try (Jedis sidecar = deployment.connect(region)) {
+                        sidecar.readwrite();
+                        answer.set(command.apply(sidecar));
+                        return true;
+                    } catch (JedisDataException e) {
+                        answer.set(e.toString());
+                        return e.toString().contains(IN_DOUBT);
+                    }
+                });
+        return requireNonNull(answer.get());
+    }
+
+    /** An executor refuses moves for a moment after a store has restarted. */
+    private void move(String subject, String partition) {
+        AtomicReference<String> said = new AtomicReference<>("");
+        Await.atMost(Duration.ofMinutes(1))
+                .everyMillis(500)
+                .until(() -> "the move of " + subject + ": " + said + deployment.logs(), () -> {
+                    ShopDeployment.Outcome outcome =
+                            deployment.attempt("migrate", subject, "--to", partition, "--wait", "--timeout", "50");
+                    said.set(outcome.text());
+                    return outcome.code() == 0 || outcome.text().contains("already");
+                });
+    }
+
+    /** Waits until every store has a stamp from after the latest change of etcd. */
+    private void awaitStamps() throws Exception {
+        try (Servers servers = new Servers(deployment.configuration(), new Region(region))) {
+            long now = new MapRepairs(servers.etcd()).freshEpoch();
+            deployment.await(
+                    "the stamps",
+                    () -> new StoreRegister(servers.etcd())
+                                    .read().known().stores().values().stream()
+                                            .filter(store -> store.confirmed() >= now)
+                                            .count()
+                            == 3);
+        }
+    }
+
+    /** Loads a dump of a partition into another database of its server. */
+    private void dump(String partition, String database) {
+        PostgresServer server = deployment.postgresOf(partition);
+        server.execute("CREATE DATABASE " + database + ";");
+        String unused = Backups.shell(Backups.tool("pg_dump", server, partition.replace('-', '_')) + " | "
+                + Backups.tool("psql", server, database) + " -q -v ON_ERROR_STOP=1");
+    }
+
+    private String repair(String... options) {
+        return run(List.of("reconcile", "--repair", "--yes"), options);
+    }
+
+    private String load(String folder, String... options) {
+        return run(List.of("import", folder, "--sidecar", "redis://127.0.0.1:" + deployment.port(region)), options);
+    }
+
+    private String run(List<String> command, String... options) {
+        String output = deployment.run(
+                Stream.concat(command.stream(), Stream.of(options)).toArray(String[]::new));
+        System.out.println(output);
+        return output;
+    }
+
+    private String failing(String... words) {
+        ShopDeployment.Outcome outcome = deployment.attempt(words);
+        assertNotEquals(0, outcome.code(), outcome.text());
+        System.out.println(outcome.text());
+        return outcome.text();
+    }
+
+    private static void assertContains(String text, String... parts) {
+        Stream.of(parts).forEach(part -> assertTrue(text.contains(part), () -> "no '" + part + "' in: " + text));
+    }
+}
