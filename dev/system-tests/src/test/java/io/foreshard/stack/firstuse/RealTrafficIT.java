@@ -252,12 +252,16 @@ class RealTrafficIT {
         Await.atMost(AT_START).until(() -> "'" + expected + "' in: " + printed.get(), () -> {
             sendJson(item, HOME);
             sendJson(item, FAR);
-            String output = Release.CURRENT
-                    .foreshard(stack.configurationFile(), "ledger", "--why", item.customerId())
-                    .output();
+            String output = reasons(item);
             printed.set(output);
             return output.contains(expected);
         });
+    }
+
+    private String reasons(ItemId item) {
+        return Release.CURRENT
+                .foreshard(stack.configurationFile(), "ledger", "--why", item.customerId())
+                .output();
     }
 
     private Jedis connect(Region region) {
@@ -305,7 +309,7 @@ class RealTrafficIT {
     private void repeatUntilMoved(ItemId item, Duration interval, Duration limit, Request request) throws Exception {
         long begin = System.nanoTime();
         AtomicLong sent = new AtomicLong();
-        Await.atMost(limit).everyMillis(100).until("the move of " + item, () -> {
+        Await.atMost(limit).everyMillis(100).until(() -> "the move of " + item + ": " + reasons(item), () -> {
             boolean hasMoved = regionOf(item).equals(FAR);
             if (!hasMoved && System.nanoTime() - begin >= sent.get() * interval.toNanos()) {
                 sent.incrementAndGet();

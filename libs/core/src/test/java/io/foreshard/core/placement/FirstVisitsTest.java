@@ -11,6 +11,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.ItemPrice;
+import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
 import java.time.Instant;
@@ -93,6 +94,29 @@ class FirstVisitsTest {
         double before = shared.costPerChange(Rule.WORK_FUNCTION, 3);
         useOnce(1000);
         assertEquals(before, shared.costPerChange(Rule.WORK_FUNCTION, 3), 1e-9);
+    }
+
+    /** All rules serve both accesses from afar, because no move is that quick. So none may look better than following the first access. */
+    @ParameterizedTest
+    @ValueSource(doubles = {1, 1.5})
+    void keysThatEndBeforeAnyMoveCouldFavourNoRule(double roundTripsOfSecondAccess) {
+        Experience shared = planner.population.experienceOf(ItemPrice.CONFIGURED_CLASS);
+        shared.bookMove(1000);
+        RunIntake intake = new RunIntake(new RegionPrices(planner.topology, 3), 4, planner.population);
+        for (int key = 0; key < 100; key++) {
+            ItemPlacement item = newItem();
+            Instant start = now;
+            item.virtual.foresee(true);
+            planner.roundTripsPerAccess = 1;
+            boolean unused = moves(item, US, start, 1, null);
+            item.virtual.moveAhead(Rule.PLAN_OR_5, item.run.region(), now.toEpochMilli(), intake.prices(item));
+            planner.roundTripsPerAccess = roundTripsOfSecondAccess;
+            boolean unusedToo = moves(item, US, start, 2, null);
+        }
+
+        for (Rule rule : Rule.ALL) {
+            assertTrue(shared.costPerChange(rule, 3) >= shared.costPerChange(Rule.FOLLOW_LAST, 3), rule::name);
+        }
     }
 
     @Test

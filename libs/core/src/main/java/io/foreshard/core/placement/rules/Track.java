@@ -36,6 +36,10 @@ public final class Track {
         return ahead;
     }
 
+    boolean hasPaidToBeAt(int region) {
+        return place == region && unpaid == 0;
+    }
+
     /** Returns how many of these accesses come after the track has arrived at its place. */
     long servedAtPlace(Growth growth) {
         return growth.count() - Math.round(growth.count() * growth.shareBefore(arrivalMillis));

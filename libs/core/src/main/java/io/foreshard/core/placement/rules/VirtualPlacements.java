@@ -163,6 +163,8 @@ public final class VirtualPlacements {
         }
         boolean misled = track(elected).isAhead() && track(elected).place() != region;
         boolean toMain = region == mainRegion();
+        boolean beforeFirstMove =
+                changes == 1 && !change && toMain && track(Rule.FOLLOW_LAST).servedAtPlace(growth) == 0;
         double[] paid = new double[RULES];
         for (Rule rule : Rule.ALL) {
             paid[rule.index()] = rule == Rule.WORK_FUNCTION
@@ -174,9 +176,9 @@ public final class VirtualPlacements {
         guard.book(heldBack ? 0 : own, heldBack ? 0 : paid[Rule.WORK_FUNCTION.index()], prices);
         visits[region] += (float) growth.count();
         remember(change, reserve(region, prices, paid));
-        if (!first) {
-            // An item's first access costs all rules the same. A stream of keys that have no second one would only wash
-            // out what other items have shown.
+        if (!first && !beforeFirstMove) {
+            // Accesses that come before any move could end cost all rules the same. A stream of keys that have
+            // no others would only wash out what other items have shown.
             teach(change, paid, shared);
         }
         if (misled && !change) {
@@ -188,14 +190,14 @@ public final class VirtualPlacements {
     /**
      * While a run lasts, quick rules have paid for their move and patient ones have it before them. Over many runs that evens out. But where most items have
      * changed their region only once, as after an import, waiting would look cheaper for good. So if an item's first change leads to the region that uses it
-     * most, each rule reserves the price of that move, and gets it back when it follows or the run ends.
+     * most, each rule reserves the price of that move, and gets it back when it has paid for it or the run ends.
      *
      * @param region of the present run, or -1 if it has just ended
      * @return the costs, with the changes of the reserves added
      */
     private double[] reserve(int region, AccessCosts prices, double[] paid) {
         for (int rule = 0; rule < RULES; rule++) {
-            float needed = changes == 1 && region == mainRegion() && tracks[rule].place() != region
+            float needed = changes == 1 && region == mainRegion() && !tracks[rule].hasPaidToBeAt(region)
                     ? (float) prices.move()
                     : 0;
             paid[rule] += needed - reserves[rule];
