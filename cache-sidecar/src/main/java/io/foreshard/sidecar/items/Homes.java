@@ -328,7 +328,11 @@ public final class Homes implements AutoCloseable {
 
     private void onRefusal(HomeRequest<?> request, Refusal refusal) {
         if (refusal instanceof Refusal.Stale stale && stale.home().partition().equals(OwnerRules.IN_DOUBT)) {
-            refuse(request, "has gone back to a state before it became the home; run foreshard reconcile");
+            unlessElsewhere(
+                    request,
+                    request.nextAttempt(),
+                    () -> refuse(
+                            request, "has gone back to a state before it became the home; run foreshard reconcile"));
             return;
         }
         int attempt = request.nextAttempt();
@@ -349,12 +353,29 @@ public final class Homes implements AutoCloseable {
         if (request instanceof HomeRequest.Write write && failure.code().mayHaveHappened()) {
             write.unanswered = true;
         }
-        if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
-            refuse(request, String.valueOf(closed.getMessage()));
+        int attempt = request.nextAttempt();
+        unlessElsewhere(request, attempt, () -> {
+            if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
+                refuse(request, String.valueOf(closed.getMessage()));
+            } else {
+                take(request, routing.afterFailure(failure.code(), attempt, request.elapsedMillis()));
+            }
+        });
+    }
+
+    /** The first home may have been a guess while the map was read. A store that fails cannot name the right one, so the map has to. */
+    private void unlessElsewhere(HomeRequest<?> request, int attempt, Runnable atThisHome) {
+        if (attempt > 1) {
+            atThisHome.run();
             return;
         }
-        int attempt = request.nextAttempt();
-        take(request, routing.afterFailure(failure.code(), attempt, request.elapsedMillis()));
+        var unused = map.refresh(request.key().item(), 0).whenComplete((home, failure) -> {
+            if (failure == null && !home.partition().equals(request.home().partition())) {
+                dispatch(request, home);
+            } else {
+                atThisHome.run();
+            }
+        });
     }
 
     /** The store broke its contract. */

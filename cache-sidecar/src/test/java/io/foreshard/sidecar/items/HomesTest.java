@@ -89,8 +89,12 @@ class HomesTest {
     }
 
     private Homes homes(Routing routing, int queued) {
+        return homes(Map.of(PARTITION, store), routing, queued);
+    }
+
+    private Homes homes(Map<PartitionId, PartitionStore> stores, Routing routing, int queued) {
         return new Homes(
-                Map.of(PARTITION, store),
+                stores,
                 map,
                 new Homes.Settings(Set.of(), routing, 1, 1, queued, StoreWrites::direct),
                 Watermarks.none(),
@@ -139,6 +143,24 @@ class HomesTest {
         HomeException reported = failureOfWrite();
         assertEquals(Routing.Reason.UNKNOWN, reported.reason());
         assertTrue(String.valueOf(reported.getMessage()).startsWith("UNKNOWN whether"), reported.toString());
+    }
+
+    @Test
+    void a_guessed_home_that_is_dead_does_not_fail_a_customer_who_lives_elsewhere() throws Exception {
+        PartitionId guessed = new PartitionId("us-1");
+        PartitionStore dead = (PartitionStore) Proxy.newProxyInstance(
+                HomesTest.class.getClassLoader(),
+                new Class<?>[] {PartitionStore.class},
+                (proxy, method, arguments) -> method.getName().equals("id")
+                        ? guessed
+                        : failing(Code.UNREACHABLE).get());
+        homes.close();
+        homes = homes(Map.of(PARTITION, store, guessed, dead), ROUTING, 100);
+        outdated.add(new Home(guessed, 1));
+
+        var unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+
+        assertEquals(1, model.inspect(KEY.item()).snapshot().orElseThrow().version());
     }
 
     private static WriteOutcome outOfMemory() {
