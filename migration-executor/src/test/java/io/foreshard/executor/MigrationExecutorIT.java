@@ -134,7 +134,7 @@ class MigrationExecutorIT {
         ItemId item = new ItemId("stayer", "cart");
         client.put(item, "one");
         Home before = client.home(item);
-        Instant deadline = Instant.now().plusMillis(1500);
+        Instant deadline = Instant.now().plusSeconds(8); // the copy has to be complete by then, also in a cold process
         String id = client.send(client.request(item, client.otherThan(before.partition()))
                 .setVerdict(Verdict.PROBATION)
                 .setDeadline(client.eventMillis(deadline))

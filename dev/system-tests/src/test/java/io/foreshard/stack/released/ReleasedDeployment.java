@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.foreshard.cli.Foreshard;
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
@@ -214,6 +215,10 @@ final class ReleasedDeployment implements AutoCloseable {
         List<String> command = JavaProgram.service("192m", mainClass, configuration, arguments);
         Path log = folder.resolve(mainClass + ".log");
         services.add(ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
+    }
+
+    ForeshardConfiguration configuration() {
+        return ForeshardConfiguration.load(configuration);
     }
 
     /** A connection whose reads are strict. */

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import io.foreshard.servers.TemporaryFolder;
+import io.foreshard.stack.DirectStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +117,7 @@ class ReleasedStoresIT {
             move(deployment, shop, Map.of("41", "eu-west-1", "42", "us-east-1"));
             requireShop(deployment, shop);
             deployment.run("policy", "violations");
+            requireStampsAndOneHome(deployment);
         }
     }
 
@@ -169,6 +172,7 @@ class ReleasedStoresIT {
                 requireAll(deployment, manifest);
                 writeAndMove(deployment, "bert:count", "us-east-1", "eu-west-1");
                 requireReleasedMetrics(deployment);
+                requireStampsAndOneHome(deployment);
             }
         }
     }
@@ -285,6 +289,22 @@ class ReleasedStoresIT {
                 manifest.stream()
                         .filter(line -> !line.item().key().equals(counter))
                         .toList());
+        requireStampsAndOneHome(deployment);
+    }
+
+    private static void requireStampsAndOneHome(ReleasedDeployment deployment) throws Exception {
+        try (DirectStores stores = DirectStores.open(deployment.configuration())) {
+            deployment.await(
+                    "the stamps",
+                    () -> new StoreRegister(stores.etcd())
+                            .read()
+                            .known()
+                            .stores()
+                            .keySet()
+                            .equals(stores.byPartition().keySet()));
+        }
+        List<String> report = deployment.run("reconcile");
+        assertTrue(report.toString().contains("Each has one home."), report::toString);
     }
 
     /** A policy that comes later moves what the release has stored elsewhere. */

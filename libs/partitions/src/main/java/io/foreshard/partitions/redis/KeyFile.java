@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.PushConsumerChainImpl;
 import redis.clients.jedis.util.RedisInputStream;
 import redis.clients.jedis.util.RedisOutputStream;
 
@@ -73,18 +74,20 @@ public final class KeyFile {
         try (RedisInputStream in = new RedisInputStream(Files.newInputStream(file))) {
             int database = 0;
             while (in.available() > 0) {
-                RedisRows command = RedisRows.of(Protocol.read(in));
+                RedisRows command = next(in);
                 switch (command.text(0)) {
                     case "SELECT" -> database = (int) command.number(1);
                     case "SET" ->
                         entries.accept(new Entry(database, command.bytes(1), command.value(2), numberAt(command, 4)));
-                    case "DEL" ->
-                        entries.accept(
-                                hash(database, RedisRows.of(Protocol.read(in)), RedisRows.of(Protocol.read(in))));
+                    case "DEL" -> entries.accept(hash(database, next(in), next(in)));
                     default -> throw new IOException(file + " has a command that no export writes");
                 }
             }
         }
+    }
+
+    private static RedisRows next(RedisInputStream in) {
+        return RedisRows.of(Protocol.read(in, PushConsumerChainImpl.of()));
     }
 
     private static Entry hash(int database, RedisRows fields, RedisRows expiry) {

@@ -115,7 +115,8 @@ class InstallationIT {
             shops.execute(
                     EU,
                     "COMMENT ON FUNCTION foreshard_tables.guard_shop_truncate IS NULL; COMMENT ON TABLE foreshard_tables.table_group IS NULL");
-            assertEquals(Optional.empty(), installation.fault(), "release 0.3 has the same functions, and no record");
+            assertTrue(
+                    installation.fault().orElseThrow().contains("earlier release"), "release 0.3 has left no record");
         }
     }
 

@@ -10,7 +10,7 @@ class ScriptsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "1 c1718bdd0975f15a",
+                "2 2dff0c7770dedd3a",
                 Scripts.SQL.revision() + " " + Scripts.SQL.checksum(),
                 "raise Scripts.REVISION, and then record both here");
     }

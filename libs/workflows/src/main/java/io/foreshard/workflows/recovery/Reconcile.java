@@ -119,7 +119,8 @@ public final class Reconcile {
         List<PartitionId> left =
                 rule.partitions().stream().filter(stores::containsKey).toList();
         return new DefaultRule(left.isEmpty() ? stores.keySet() : left, rule.epoch())
-                .withTableGroups(Maps.transformEntries(rule.tableGroups(), this::homeOfGroup));
+                .withTableGroups(Maps.transformEntries(
+                        rule.tableGroups(), (group, home) -> homeOfGroup(requireNonNull(group), requireNonNull(home))));
     }
 
     private PartitionId homeOfGroup(String group, PartitionId present) {

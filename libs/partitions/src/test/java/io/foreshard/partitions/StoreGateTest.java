@@ -1,0 +1,62 @@
+package io.foreshard.partitions;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.StoreProof;
+import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.core.store.StoreException;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StoreGateTest {
+
+    private static final PartitionId EU = new PartitionId("eu-1");
+
+    private final StoreGate gate =
+            new StoreGate(PartitionOptions.of(EU, PartitionOptions.Kind.REDIS, "127.0.0.1", 1, "0"), () -> {});
+
+    private static StoreProof proof(String incarnation, String stampedBy, long epoch) {
+        return new StoreProof(
+                Optional.of(EU),
+                "",
+                incarnation,
+                Optional.of(new StoreStamp("prod", epoch, Instant.EPOCH, stampedBy + " ")));
+    }
+
+    @Test
+    void aRestartedServerStopsEverybodyButItsExaminer() {
+        assertFalse(gate.observe(proof("first", "first", 5)));
+        assertTrue(gate.observe(proof("second", "first", 5)));
+
+        gate.examine(gate::requireOpen);
+        assertEquals(
+                StoreException.Code.OVERLOADED,
+                assertThrows(StoreException.class, gate::requireOpen).code());
+        gate.admit(proof("second", "second", 5), gate.changes());
+        assertTrue(gate.closed().isEmpty());
+    }
+
+    @Test
+    void aFormerPrimaryIsNoticedWithoutEtcd() {
+        gate.observe(proof("second", "second", 9));
+
+        assertTrue(gate.observe(proof("first", "first", 5)));
+        assertFalse(gate.isPlausible(proof("first", "first", 5)));
+    }
+
+    @Test
+    void aVerdictDoesNotCountForAServerThatWasReachedAfterIt() {
+        gate.observe(proof("second", "first", 5));
+        long before = gate.changes();
+        gate.observe(proof("third", "first", 5));
+
+        gate.admit(proof("second", "second", 5), before);
+
+        assertTrue(gate.closed().isPresent());
+    }
+}
