@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * transactions run at that customer's home: while the customer is being moved they wait, and then continue at the next home.
  *
  * <pre>{@code
- * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6379", "shop").user("shop", password).build();
+ * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6379", "shop").user("shop", password).strictScopes(true).build();
  * try (var scope = shop.customer("42")) {
  *     // every connection that this thread gets from it, by Spring, Hibernate or jOOQ, works for customer 42
  * }
@@ -38,7 +38,8 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
                 new Homes(builder.sidecar, builder.group),
                 new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool)::of),
                 builder.reportAccesses ? Optional.of(new AccessReports(builder.sidecar)) : Optional.empty(),
-                builder.maximumWait);
+                builder.maximumWait,
+                new ScopeMismatches(builder.strictScopes));
     }
 
     /**
@@ -51,7 +52,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     /**
      * Says for which customer this thread works, until the scope is closed. Scopes can be nested, but a connection keeps the customer for
-     * whom it was obtained, and refuses statements inside the scope of another.
+     * whom it was obtained; see {@link Builder#strictScopes}.
      */
     public Scope customer(String customer) {
         String before = customers.get();
@@ -123,10 +124,10 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
             String customer = customers.get();
             if (customer != null
                     && Statement.class.isAssignableFrom(call.method().getReturnType())) {
-                throw new SQLException(
-                        "this thread works for customer '" + customer + "', but the connection was obtained without a"
-                                + " customer: open the scope before the transaction begins",
-                        "25000");
+                shared.mismatches()
+                        .report("this thread works for customer '" + customer
+                                + "', but the connection was obtained without a"
+                                + " customer: open the scope before the transaction begins");
             }
             return call.on(connection);
         });
@@ -157,6 +158,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         private BiConsumer<Home, HikariConfig> pool = (home, config) -> {};
         private @Nullable DataSource withoutCustomer;
         private boolean reportAccesses = true;
+        private boolean strictScopes;
 
         private Builder(String sidecar, String group) {
             this.sidecar = address(sidecar);
@@ -214,6 +216,15 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
          */
         public Builder reportAccesses(boolean newReportAccesses) {
             this.reportAccesses = newReportAccesses;
+            return this;
+        }
+
+        /**
+         * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained. They could run where that customer has no rows,
+         * and succeed. By default the first such statement is logged as a warning; new applications should switch this on.
+         */
+        public Builder strictScopes(boolean newStrictScopes) {
+            this.strictScopes = newStrictScopes;
             return this;
         }
 

@@ -8,4 +8,5 @@ import java.util.Optional;
  *
  * @param maximumWait how long a transaction waits for its customer
  */
-record Shared(Homes homes, Pools pools, Optional<AccessReports> accesses, Duration maximumWait) {}
+record Shared(
+        Homes homes, Pools pools, Optional<AccessReports> accesses, Duration maximumWait, ScopeMismatches mismatches) {}

@@ -60,10 +60,9 @@ final class Transactions {
     private void requireOwnCustomer() throws SQLException {
         String wanted = scope.get();
         if (wanted != null && !wanted.equals(customer)) {
-            throw new SQLException(
-                    "this thread works for customer '" + wanted + "', but the connection for customer '" + customer
-                            + "': a transaction serves one customer, so begin a new one inside the scope",
-                    "25000");
+            shared.mismatches()
+                    .report("this thread works for customer '" + wanted + "', but the connection for customer '"
+                            + customer + "': a transaction serves one customer, so begin a new one inside the scope");
         }
     }
 

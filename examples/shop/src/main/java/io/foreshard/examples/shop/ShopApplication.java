@@ -26,7 +26,10 @@ public class ShopApplication {
             @Value("${shop.sidecar}") String sidecar,
             @Value("${shop.user}") String user,
             @Value("${shop.password}") String password) {
-        return ForeshardDataSource.builder(sidecar, "shop").user(user, password).build();
+        return ForeshardDataSource.builder(sidecar, "shop")
+                .user(user, password)
+                .strictScopes(true)
+                .build();
     }
 
     /** The sidecar may have to ask another region, so calls take longer and overlap more than those to a local Redis. */
