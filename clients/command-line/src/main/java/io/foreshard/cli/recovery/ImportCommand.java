@@ -7,6 +7,7 @@ import io.foreshard.cli.tables.TableOwner;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.operations.Servers;
+import io.foreshard.operations.Words;
 import io.foreshard.workflows.transfer.Import;
 import io.foreshard.workflows.transfer.Manifest;
 import java.io.IOException;
@@ -63,6 +64,12 @@ public final class ImportCommand extends DeploymentCommand {
                         "nothing was imported: install and adopt the table groups " + manifest.groups() + " first");
             }
             servers.requireKnownStores();
+            if (manifest.failures() > 0) {
+                report.failed(
+                        folder.toString(),
+                        "the export is incomplete, since it had " + Words.count(manifest.failures(), "failure")
+                                + "; the rest is imported");
+            }
             Import load = new Import(folder, manifest, settings, servers.etcd(), report);
             load.loadKeys();
             for (String group : manifest.groups()) {

@@ -133,17 +133,21 @@ public final class ReconcileCommand extends DeploymentCommand {
             if (!found.hasLeft(kinds()) && setbacks.isEmpty() && !isEtcdBehind && lost.isEmpty()) {
                 return true;
             }
-            if (!isConfirmed()) {
+            if (!isConfirmed(found)) {
                 return false;
             }
         }
         return repair(reconcile, partitions, Sets.union(setbacks.keySet(), found.behind()));
     }
 
-    private boolean isConfirmed() {
+    private boolean isConfirmed(ReconcileReport found) {
         if (!repair) {
             out().println("Nothing was changed. Add --repair to mend this.");
             return false;
+        }
+        if (discardStale && !found.hasOneHomeForAll()) {
+            out().println(
+                            "This repair may fence further copies, and --discard-stale deletes those too. Leave it out to see them first.");
         }
         out().flush();
         String question =
@@ -173,6 +177,7 @@ public final class ReconcileCommand extends DeploymentCommand {
         lost.forEach(
                 partition -> out().println(
                                 "Partition " + partition + " is given up, with the customers that only it knew."
+                                        + " Those who never moved are among them, and are not listed above."
                                         + " Remove it from the configuration, and restart the executors, the sidecars and the jobs."));
         return !done.hasLeft(kinds());
     }

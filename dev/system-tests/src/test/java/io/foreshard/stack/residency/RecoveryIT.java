@@ -118,6 +118,12 @@ class RecoveryIT {
         expect("new", "day");
         expectRefusal("arrives");
         expectRefusal("erased");
+        String partial = deployment.path("partial").toString();
+        assertContains(failing("export", partial, "--customer", "arrives"), "2 failed");
+        assertContains(
+                failing("import", partial, "--sidecar", "redis://127.0.0.1:" + deployment.port(region)),
+                "the export is incomplete");
+        assertContains(failing("import", partial + "-missing"), "is no folder that this user may open");
         assertContains(failing("status", "--timeout", "1"), "moves among them; run foreshard reconcile");
         assertContains(
                 failing("reconcile"),

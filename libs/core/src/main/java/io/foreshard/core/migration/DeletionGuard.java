@@ -116,6 +116,6 @@ public final class DeletionGuard {
                 : "no copy";
         return "it may be the last one, because its home " + evidence.home().partition()
                 + " should own the item at epoch " + evidence.home().epoch() + " and holds " + found
-                + "; that store has probably failed over or was restored";
+                + "; that store has probably failed over or was restored; run foreshard reconcile";
     }
 }

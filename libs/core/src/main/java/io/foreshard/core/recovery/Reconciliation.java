@@ -126,15 +126,16 @@ public record Reconciliation(Evidence evidence, long freshEpoch) {
     private Discrepancy reopening(Home latest, Home home) {
         List<Correction> steps =
                 List.of(new Correction.SetHome(home.partition(), subject().customerId(), home), entering(home));
-        String remedy = "create new keys in " + home.partition();
+        String remedy = "make " + home.partition() + " the home of new keys";
         PartitionId at = latest.partition();
         return evidence.isReopened(latest)
-                ? new Discrepancy(Kind.ERASED, subject(), at, at + " has missed the erasure", remedy, steps)
+                ? new Discrepancy(
+                        Kind.ERASED, subject(), at, at + " has missed the erasure", "repeat it, and " + remedy, steps)
                 : new Discrepancy(
                         Kind.LOST,
                         subject(),
                         at,
-                        "the keys that were created since " + at + " became the home are gone",
+                        "any keys that were created since " + at + " became the home are gone",
                         remedy,
                         steps);
     }

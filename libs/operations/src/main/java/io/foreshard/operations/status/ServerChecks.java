@@ -118,7 +118,8 @@ public final class ServerChecks {
             throw OperationException.refused(String.join("; ", alarms));
         }
         return rule.map(found -> "default rule of epoch " + found.epoch() + " over " + found.partitions())
-                .orElseThrow(() -> OperationException.refused("holds no default rule; run foreshard init"));
+                .orElseThrow(() -> OperationException.refused(
+                        "holds no default rule; run foreshard init, or foreshard reconcile --repair if etcd was lost"));
     }
 
     /** Requires that the store is the known one, and has lost no move. */

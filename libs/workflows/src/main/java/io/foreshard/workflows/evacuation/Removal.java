@@ -66,7 +66,7 @@ public final class Removal {
             ItemPage page = store.listAll(cursor, PartitionStore.MAX_PAGE);
             if (!page.items().isEmpty()) {
                 return Optional.of(
-                        "its store still holds " + page.items().get(0).item());
+                        "its store still holds " + page.items().get(0).item() + "; run foreshard reconcile");
             }
             cursor = page.next();
         } while (!cursor.equals(ItemPage.END));

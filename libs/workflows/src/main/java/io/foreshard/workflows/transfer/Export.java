@@ -72,6 +72,7 @@ public final class Export implements AutoCloseable {
     private final Selection selection;
     private final TransferListener listener;
     private final DefaultRule rule;
+    private long failures;
 
     /**
      * What is exported.
@@ -130,7 +131,7 @@ public final class Export implements AutoCloseable {
                         homes -> homes.forEach((item, home) -> follow(item, home, at -> writeRows(item, at, out))));
             }
         }
-        Manifest.write(folder, stamp, rule.tableGroups().keySet());
+        Manifest.write(folder, stamp, rule.tableGroups().keySet(), failures);
     }
 
     /** A store keeps a record of every customer that has left it, so none is missed by moving. */
@@ -155,7 +156,7 @@ public final class Export implements AutoCloseable {
 
     private boolean isCustomer(String id, Optional<String> group) {
         Optional<String> violation = ItemId.violation(id, group.orElse(ItemId.WHOLE_CUSTOMER));
-        violation.ifPresent(why -> listener.failed(id, "it cannot be the id of a customer: " + why));
+        violation.ifPresent(why -> fail(id, "it cannot be the id of a customer: " + why));
         return violation.isEmpty();
     }
 
@@ -249,12 +250,17 @@ public final class Export implements AutoCloseable {
                 return;
             }
             if (attempt == MAX_ATTEMPTS) {
-                listener.failed(item.key(), HOMELESS);
+                fail(item.key(), HOMELESS);
                 return;
             }
             Uninterruptibles.sleepUninterruptibly(PAUSES.after(attempt));
             home = new ShardMap(selection.etcd().get()).locate(item).home().partition();
         }
+    }
+
+    private void fail(String subject, String why) {
+        failures++;
+        listener.failed(subject, why);
     }
 
     private AsyncPartitionStore first() {

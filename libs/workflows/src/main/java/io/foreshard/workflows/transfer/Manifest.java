@@ -16,13 +16,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Describes a complete export, and is written last. Immutable.
+ * Describes an export that has run to its end, and is written last. Immutable.
  *
  * @param deployment as in the stores' stamps; empty if they had none
  * @param epoch the data include every erasure before this epoch
+ * @param failures how many keys, or customers of a table group, could not be exported
  * @param files the SHA-256 of each file, by its name
  */
-public record Manifest(int format, String deployment, long epoch, Map<String, String> files) {
+public record Manifest(int format, String deployment, long epoch, long failures, Map<String, String> files) {
 
     static final String KEYS = "keys.resp";
     static final String ROWS_SUFFIX = ".sql";
@@ -31,7 +32,7 @@ public record Manifest(int format, String deployment, long epoch, Map<String, St
     private static final int MAX_BYTES = 1 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    static void write(Path folder, Optional<StoreStamp> stamp, Set<String> groups) throws IOException {
+    static void write(Path folder, Optional<StoreStamp> stamp, Set<String> groups, long failures) throws IOException {
         Map<String, String> files = new TreeMap<>(Map.of(KEYS, checksum(folder.resolve(KEYS))));
         for (String group : groups) {
             files.put(group + ROWS_SUFFIX, checksum(folder.resolve(group + ROWS_SUFFIX)));
@@ -40,6 +41,7 @@ public record Manifest(int format, String deployment, long epoch, Map<String, St
                 FORMAT,
                 stamp.map(StoreStamp::deployment).orElse(""),
                 stamp.map(StoreStamp::epoch).orElse(0L),
+                failures,
                 files);
         Files.writeString(
                 folder.resolve(NAME), JSON.writerWithDefaultPrettyPrinter().writeValueAsString(manifest) + "\n");
@@ -47,6 +49,10 @@ public record Manifest(int format, String deployment, long epoch, Map<String, St
 
     /** @throws IOException if the export is incomplete, or a file has changed */
     public static Manifest verified(Path folder) throws IOException {
+        if (!Files.isDirectory(folder) || !Files.isExecutable(folder)) {
+            throw new IOException(
+                    folder + " is no folder that this user may open; only the user who has made an export can read it");
+        }
         Manifest manifest = read(folder.resolve(NAME));
         for (Map.Entry<String, String> one : manifest.files().entrySet()) {
             Path file = folder.resolve(one.getKey());
@@ -73,7 +79,11 @@ public record Manifest(int format, String deployment, long epoch, Map<String, St
             Map<String, String> files = new TreeMap<>();
             tree.path("files").forEachEntry((name, checksum) -> files.put(name, checksum.asText()));
             return new Manifest(
-                    FORMAT, tree.path("deployment").asText(), tree.path("epoch").asLong(), files);
+                    FORMAT,
+                    tree.path("deployment").asText(),
+                    tree.path("epoch").asLong(),
+                    tree.path("failures").asLong(),
+                    files);
         } catch (JacksonException e) {
             throw new IOException(file + " is not JSON: " + e.getOriginalMessage(), e);
         }
