@@ -120,6 +120,19 @@ class ParkedCooldownsIT {
     }
 
     @Test
+    void a_refused_move_back_leaves_a_record_for_the_old_copy() {
+        ItemId item = new ItemId("refused", "cart");
+        MigrationRequest there = moveAndPark(item);
+
+        String back = client.send(client.request(item, sourceOf(there))
+                .setExpectedEpoch(1_000_000_000L)
+                .build());
+
+        assertEquals("MAP_CHANGED", awaitEvent(back, MigrationState.REFUSED).getCause());
+        assertTrue(parked.anyFrom(sourceOf(there), there.getId()::equals));
+    }
+
+    @Test
     void a_move_to_a_third_partition_ends_a_parked_cooldown() {
         ItemId item = new ItemId("traveller", "cart");
         MigrationRequest first = moveAndPark(item);

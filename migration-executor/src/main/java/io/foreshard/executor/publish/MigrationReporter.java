@@ -113,6 +113,10 @@ public final class MigrationReporter implements MigrationObserver {
 
     @Override
     public CompletableFuture<Void> onReplaced(StoredRecord replaced, String by) {
+        LOG.info(
+                "migration {} in COOLDOWN is replaced by {}",
+                VisibleText.of(replaced.record().migrationId()),
+                VisibleText.of(by));
         return send(events.replaced(replaced.record(), replaced.epoch(), by, clock.instant()));
     }
 

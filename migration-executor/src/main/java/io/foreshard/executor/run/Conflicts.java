@@ -8,20 +8,13 @@ import io.foreshard.core.migration.StoredRecord;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Judges a request for an item that has or had a migration. Thread-safe; nothing blocks.
  *
  * @param endCooldown ends the cooldown of a migration if this executor can, and answers whether it is over
  */
-record Conflicts(
-        ControlPlane plane,
-        MigrationObserver observer,
-        Function<MigrationRecord, CompletableFuture<Boolean>> endCooldown) {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Conflicts.class);
+record Conflicts(ControlPlane plane, Function<MigrationRecord, CompletableFuture<Boolean>> endCooldown) {
 
     /** Does what {@link Conflict} decides for an existing record. */
     CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
@@ -49,18 +42,10 @@ record Conflicts(
             return CompletableFuture.completedFuture(StartResult.mapChanged(
                     "the item has moved to " + existing.record().target() + " at epoch " + existing.epoch()));
         }
-        // Its end is published first: once the record is gone nobody would do it.
-        return observer.onReplaced(existing, wanted.migrationId())
-                .thenCompose(published -> plane.records().removeCooling(existing))
-                .thenApply(removed -> {
-                    if (removed) {
-                        LOG.info(
-                                "migration {} in COOLDOWN is replaced by {}",
-                                existing.record().migrationId(),
-                                wanted.migrationId());
-                    }
-                    return StartResult.LATER;
-                });
+        // The record stays until the reverse has its own: the request may still expire or be refused.
+        return plane.parked()
+                .parkForReverse(existing)
+                .thenApply(givesWay -> givesWay ? StartResult.LATER : StartResult.inProgress(existing));
     }
 
     /** Why the record could not be created; a request that was fulfilled before is no refusal. */

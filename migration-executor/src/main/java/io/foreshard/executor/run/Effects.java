@@ -29,7 +29,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Performs each effect once, and turns every failure into the signal that no answer came. Thread-safe; no method blocks. */
-record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores, Limits limits, InstantSource clock) {
+record Effects(
+        ControlPlane plane,
+        Map<PartitionId, AsyncPartitionStore> stores,
+        Limits limits,
+        MigrationObserver observer,
+        InstantSource clock) {
 
     /**
      * Performs an effect. The result fails only on a defect, and its continuations must not block.
@@ -83,7 +88,12 @@ record Effects(ControlPlane plane, Map<PartitionId, AsyncPartitionStore> stores,
             return inspect(inspect, ticket);
         }
         if (effect instanceof Effect.CreateRecord create) {
-            return records.create(create.record(), plane.claims()).thenApply(creation -> answer(creation, ticket));
+            return records.create(
+                            create.record(),
+                            plane.claims(),
+                            replaced -> observer.onReplaced(
+                                    replaced, create.record().migrationId()))
+                    .thenApply(creation -> answer(creation, ticket));
         }
         if (effect instanceof Effect.PersistRecord persist) {
             return records.replace(persist.record(), epoch, persist.revision())

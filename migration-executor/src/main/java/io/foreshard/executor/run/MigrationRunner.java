@@ -83,12 +83,12 @@ public final class MigrationRunner implements AutoCloseable {
             MigrationObserver observer) {
         this.plane = plane;
         this.limits = limits;
-        this.conflicts = new Conflicts(plane, observer, this::endCooldown);
+        this.conflicts = new Conflicts(plane, this::endCooldown);
         timer.setRemoveOnCancelPolicy(true);
         InstantSource clock = InstantSource.system();
         this.context = new RunnerContext(
                 new MigrationProtocol(settings.limits()),
-                new Effects(plane, stores, limits, clock),
+                new Effects(plane, stores, limits, observer, clock),
                 limits,
                 observer,
                 settings,
@@ -219,7 +219,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
         return conflicts.judge(stored.get(), wanted).thenApply(judged -> {
             if (judged.kind() == StartResult.Kind.LATER && own.isCooling()) {
-                own.halt(); // replaced by its reverse
+                own.halt(); // parked for its reverse
             }
             if (judged.kind() == StartResult.Kind.REFUSED && confirms(wanted, stored.get())) {
                 own.accept(new Signal.Promoted());

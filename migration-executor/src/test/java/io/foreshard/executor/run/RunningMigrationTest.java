@@ -197,7 +197,7 @@ class RunningMigrationTest {
         InstantSource clock = InstantSource.system();
         return new RunnerContext(
                 new MigrationProtocol(limits),
-                new Effects(plane, stores, held, clock),
+                new Effects(plane, stores, held, new Unobserved(), clock),
                 held,
                 new Unobserved(),
                 settings,

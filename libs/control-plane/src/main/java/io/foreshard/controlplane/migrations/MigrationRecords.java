@@ -22,6 +22,7 @@ import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.migration.Conflict;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.StoredRecord;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -86,6 +88,19 @@ public final class MigrationRecords {
      * epoch. Fails with OVERLOADED, and nothing has happened, if another executor holds the lock or something changed meanwhile.
      */
     public CompletableFuture<Creation> create(MigrationRecord record, LockClaims claims) {
+        return create(record, claims, replaced -> CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * Does the same as {@link #create(MigrationRecord, LockClaims)}. A move back takes the place of a parked migration in that same transaction, so that some
+     * record always answers for the old copy.
+     *
+     * @param beforeReplacing reports the end of the parked migration, which nobody could do once its record is gone
+     */
+    public CompletableFuture<Creation> create(
+            MigrationRecord record,
+            LockClaims claims,
+            Function<StoredRecord, CompletableFuture<Void>> beforeReplacing) {
         ItemId item = record.item();
         List<Op> reads = new ArrayList<>(lookups(item));
         reads.add(claims.read(item));
@@ -95,7 +110,10 @@ public final class MigrationRecords {
                 return CompletableFuture.completedFuture(obstacle.get());
             }
             Cmp free = claims.isStillFree(item, Ops.found(before, 6)).orElseThrow(() -> notNow(item));
-            return create(record, before, free, claims.take(item));
+            return replacedBy(record, before)
+                    .map(beforeReplacing)
+                    .orElseGet(() -> CompletableFuture.completedFuture(null))
+                    .thenCompose(reported -> create(record, before, free, claims.take(item)));
         });
     }
 
@@ -104,12 +122,17 @@ public final class MigrationRecords {
         ShardMap.Seen seen = map.seen(before);
         EpochBase base = EpochBase.of(keys.epochFloor(), Ops.found(before, 4));
         List<Cmp> compares = new ArrayList<>(seen.unchanged(keys, item));
+        Optional<StoredRecord> replaced = replacedBy(record, before);
         compares.addAll(List.of(
                 Ops.unchanged(keys.record(item), 0),
-                Ops.unchanged(keys.parkedRecord(item), 0),
+                Ops.unchanged(
+                        keys.parkedRecord(item),
+                        replaced.map(StoredRecord::revision).orElse(0L)),
                 base.unchanged(),
                 free));
-        List<Op> changes = List.of(lock, Ops.put(keys.record(item), MigrationCodec.encodeNew(record, base.value())));
+        List<Op> changes = new ArrayList<>(
+                List.of(lock, Ops.put(keys.record(item), MigrationCodec.encodeNew(record, base.value()))));
+        replaced.ifPresent(parked -> changes.add(ParkedRecords.removing(keys, parked)));
         return client.transact("begin migration " + record.migrationId(), compares, changes, lookups(item))
                 .thenApply(answer -> {
                     if (!answer.isSucceeded()) {
@@ -124,11 +147,20 @@ public final class MigrationRecords {
     /** Returns what prevents the migration, according to the item's {@link #lookups}. */
     private Optional<Creation> obstacle(MigrationRecord record, TxnResponse found) {
         Optional<StoredRecord> existing = either(found, 3, 5);
-        if (existing.isPresent()) {
+        if (existing.isPresent() && replacedBy(record, found).isEmpty()) {
             return Optional.of(new Creation.InProgress(existing.get()));
         }
         Home home = map.seen(found).located(record.item()).home();
         return home.equals(record.sourceHome()) ? Optional.empty() : Optional.of(new Creation.MapMoved(home));
+    }
+
+    /** Returns the item's only record if that is parked and gives way to this migration. */
+    private static Optional<StoredRecord> replacedBy(MigrationRecord record, TxnResponse found) {
+        return Ops.found(found, 5)
+                .filter(parked -> Ops.found(found, 3).isEmpty())
+                .map(MigrationCodec::decode)
+                .filter(parked -> Conflict.of(parked.record(), record, false) == Conflict.REPLACES
+                        && !Conflict.isOutdated(parked, record));
     }
 
     private static ControlPlaneException notNow(ItemId item) {
@@ -238,10 +270,7 @@ public final class MigrationRecords {
         return record.map(stored -> stored.revision() == revision).orElse(false);
     }
 
-    /**
-     * Removes a record in COOLDOWN that gives way to the move back, whether it is active or parked. The higher epoch of that move fences the pending
-     * clean-up. The answer says whether the record was still at its revision.
-     */
+    /** Removes a record in COOLDOWN, whether it is active or parked. The answer says whether the record was still at its revision. */
     public CompletableFuture<Boolean> removeCooling(StoredRecord cooling) {
         String key = keys.record(cooling.record().item());
         return client.transact(

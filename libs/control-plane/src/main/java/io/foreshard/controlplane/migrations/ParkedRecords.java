@@ -70,18 +70,35 @@ public final class ParkedRecords {
                         .toList());
     }
 
+    /**
+     * Parks a migration, whoever holds it, so that its reverse can replace it. Nothing happens if the record has changed. If the item has another parked
+     * record, because an executor of an earlier release has moved it, nothing happens either, and the answer is false.
+     */
+    public CompletableFuture<Boolean> parkForReverse(StoredRecord cooling) {
+        ItemId item = cooling.record().item();
+        Op parking = parking(new ParkedRecord(cooling, 0, Optional.empty(), 0), List.of(), List.of());
+        return changeEach("park the migration of " + item, List.of(parking, Ops.get(keys.parkedRecord(item))))
+                .thenApply(answer -> Ops.found(answer, 0)
+                        .map(MigrationCodec::decode)
+                        .map(parked -> parked.epoch() == cooling.epoch())
+                        .orElse(true));
+    }
+
     private Op parking(ParkedRecord parked, LockClaims claims) {
+        ItemId item = parked.stored().record().item();
+        return parking(parked, List.of(claims.isOwn(item)), List.of(claims.giveBack(item)));
+    }
+
+    private Op parking(ParkedRecord parked, List<Cmp> furtherCompares, List<Op> furtherChanges) {
         MigrationRecord record = parked.stored().record();
         ItemId item = record.item();
-        List<Cmp> compares = List.of(
-                Ops.unchanged(keys.record(item), parked.stored().revision()),
-                Ops.unchanged(keys.parkedRecord(item), 0),
-                claims.isOwn(item));
-        List<Op> changes = List.of(
-                Ops.delete(keys.record(item)),
-                claims.giveBack(item),
-                Ops.put(keys.parkedRecord(item), MigrationCodec.encode(parked)),
-                Ops.put(keys.oldCopy(record), Json.of("migration", record.migrationId())));
+        List<Cmp> compares = new ArrayList<>(furtherCompares);
+        compares.add(Ops.unchanged(keys.record(item), parked.stored().revision()));
+        compares.add(Ops.unchanged(keys.parkedRecord(item), 0));
+        List<Op> changes = new ArrayList<>(furtherChanges);
+        changes.add(Ops.delete(keys.record(item)));
+        changes.add(Ops.put(keys.parkedRecord(item), MigrationCodec.encode(parked)));
+        changes.add(Ops.put(keys.oldCopy(record), Json.of("migration", record.migrationId())));
         return Ops.nested(compares, changes, List.of());
     }
 
