@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class FinalAudit {
 
     /** Longer than any deadline and any backoff. */
-    private static final Duration CONVERGENCE = Duration.ofMinutes(2);
+    static final Duration CONVERGENCE = Duration.ofMinutes(2);
 
     /** Requests that still lie in Kafka become records within it. */
     private static final Duration QUIET = Duration.ofSeconds(5);
@@ -28,7 +28,7 @@ final class FinalAudit {
     /** Once an item has had no answer for that long, the others wait less: they are likely to have the same reason. */
     private static final Duration ANSWER_AFTER_FAILURE = Duration.ofSeconds(2);
 
-    private static final int POLL_MILLIS = 200;
+    static final int POLL_MILLIS = 200;
 
     private final Items items;
     private final SidecarConnection connection;

@@ -1,5 +1,6 @@
 package io.foreshard.stack.chaos;
 
+import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -8,10 +9,12 @@ import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import io.foreshard.stack.DirectStores;
 import io.foreshard.stack.chaos.Violation.Kind;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What is left when everything has had time to end. Immutable.
@@ -47,8 +50,29 @@ record FinalState(Map<String, Item> items, List<String> migrations) {
             claims = List.copyOf(claims);
         }
 
-        /** With what map and stores say of it. */
-        static Item of(ItemId item, Optional<String> value, boolean writable, DirectStores stores) {
+        /** With what map and stores say of it at rest. A planner can begin a move at any time, which gets as long to end as all earlier ones had. */
+        static Item of(ItemId item, Optional<String> value, boolean writable, DirectStores stores)
+                throws InterruptedException {
+            long deadline = System.nanoTime() + FinalAudit.CONVERGENCE.toNanos();
+            while (true) {
+                boolean wasMoving = hasYoungMigration(item, stores);
+                Item found = now(item, value, writable, stores);
+                if (!(wasMoving || hasYoungMigration(item, stores)) || System.nanoTime() - deadline > 0) {
+                    return found;
+                }
+                TimeUnit.MILLISECONDS.sleep(FinalAudit.POLL_MILLIS);
+            }
+        }
+
+        private static boolean hasYoungMigration(ItemId item, DirectStores stores) {
+            Instant since = Instant.now().minus(FinalAudit.CONVERGENCE);
+            return new MigrationRecords(stores.etcd())
+                    .getActive(item)
+                    .filter(stored -> stored.record().createdAt().isAfter(since))
+                    .isPresent();
+        }
+
+        private static Item now(ItemId item, Optional<String> value, boolean writable, DirectStores stores) {
             List<Claim> claims = new ArrayList<>();
             stores.byPartition().forEach((partition, store) -> {
                 OwnerRecord owner = store.inspect(item).effective();
