@@ -117,6 +117,11 @@ public interface PartitionStore extends AutoCloseable {
     /** Strict reads in one round trip, each judged and answered for itself, in the order asked. At most {@link #MAX_READS}. */
     List<ReadOutcome> read(List<Located> items);
 
+    /** Reads like {@link #read}, but may stop after the item with which the values exceed this many bytes. The first item is always answered. */
+    default List<ReadOutcome> readUpTo(List<Located> items, long maxBytes) {
+        return read(items);
+    }
+
     /** A bounded-staleness read from a shadow, counted for its attempt; refused with ASK_MAP in any other role. */
     ReadOutcome readShadow(ItemId item);
 

@@ -150,11 +150,16 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
 
     @Override
     public List<ReadOutcome> read(List<Located> items) {
+        return readUpTo(items, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<ReadOutcome> readUpTo(List<Located> items, long maxBytes) {
         if (items.size() > MAX_READS) {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var unused = rule.get();
-        return pool.read(connection -> reads.read(connection, items));
+        return pool.read(connection -> reads.read(connection, items, maxBytes));
     }
 
     @Override

@@ -36,7 +36,7 @@ final class PostgresReads {
         return clock;
     }
 
-    List<ReadOutcome> read(Connection connection, List<Located> items) throws SQLException {
+    List<ReadOutcome> read(Connection connection, List<Located> items, long maxBytes) throws SQLException {
         boolean one = items.size() == 1;
         try (PreparedStatement query =
                 connection.prepareStatement(one ? PostgresStatements.READ_ONE : PostgresStatements.READ_MANY)) {
@@ -46,6 +46,7 @@ final class PostgresReads {
                 Statements.bind(query, customer, ItemKeys.bytes(item.itemId()), customer);
             } else {
                 new Parameters(query).items(items, Located::item);
+                query.setLong(3, maxBytes);
             }
             long sentNanos = System.nanoTime();
             try (ResultSet rows = query.executeQuery()) {

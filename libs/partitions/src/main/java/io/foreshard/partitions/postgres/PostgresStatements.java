@@ -75,12 +75,14 @@ final class PostgresStatements {
             + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
             + " LEFT JOIN foreshard.customer_owner c ON c.customer = ?";
 
-    static final String READ_MANY = "SELECT" + ITEM_COLUMNS
+    /** The same for many items, as long as the values before each have at most a number of bytes. */
+    static final String READ_MANY = "SELECT * FROM (SELECT" + ITEM_COLUMNS
+            + ", k.position, sum(coalesce(i.size, 0)::int) OVER (ORDER BY k.position) - coalesce(i.size, 0) AS bytes_before"
             + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
             + " CROSS JOIN foreshard.partition p"
             + " LEFT JOIN foreshard.item i ON i.customer = k.customer AND i.item = k.item"
             + " LEFT JOIN foreshard.customer_owner c ON c.customer = k.customer"
-            + " ORDER BY k.position";
+            + ") found WHERE bytes_before <= ? ORDER BY position";
 
     /** Commands, each judged by what those before it left, in one transaction; an array for each argument. */
     static final String EXECUTE =

@@ -130,7 +130,7 @@ record RedisAnswers(PartitionOptions options) {
         long nowMillis = answer.number(0);
         List<ReadOutcome> outcomes = new ArrayList<>(items.size());
         int first = FIRST_ROW;
-        for (Located located : items) {
+        for (Located located : items.subList(0, (answer.size() - FIRST_ROW) / VALUE_COLUMNS)) {
             OwnerRecord effective = effectiveOwner(answer, first, located.item(), rule);
             Optional<Refusal> refusal = OwnerRules.refusal(options.id(), effective, located.epoch());
             outcomes.add(

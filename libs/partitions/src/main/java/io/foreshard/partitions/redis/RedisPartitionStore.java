@@ -197,12 +197,18 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
 
     @Override
     public List<ReadOutcome> read(List<Located> items) {
+        return readUpTo(items, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<ReadOutcome> readUpTo(List<Located> items, long maxBytes) {
         if (items.size() > MAX_READS) {
             throw new IllegalArgumentException(items.size() + " reads in one call: at most " + MAX_READS);
         }
         var unused = rule.get();
         Arguments arguments = new Arguments();
         items.forEach(located -> arguments.item(located.item()));
+        arguments.number(maxBytes);
         long sentNanos = System.nanoTime();
         RedisRows rows = connections.read(RedisScripts.READ_VALUES, arguments);
         clock.answered(rows.number(0), sentNanos, System.nanoTime());

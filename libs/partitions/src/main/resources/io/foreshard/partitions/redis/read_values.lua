@@ -1,12 +1,14 @@
 -- The reads of clients, which the caller judges. Every call and every column costs about as much as a whole GET, so this asks and answers only what a read
--- needs, in one flat list. ARGV has customer and item in turn. After the time and the rule, the answer has five columns for each item:
+-- needs, in one flat list. ARGV has customer and item in turn, and then the bytes of values after which no further item is answered.
+-- After the time and the rule, the answer has five columns for each item:
 --   1, 2  its own record as a list and nil, or else the home and epoch of its customer's entry, which are nil if there is none
 --   3, 4  its version and expiry, or nil
 --   5     its string, the list of its fields, or nil
 local call = redis.call
 local meta = call('HMGET', META, 'rule_epoch', 'rule_partitions')
 local columns, n = {now_millis(), meta[1] or '', meta[2] or ''}, 3
-for i = 1, #ARGV, 2 do
+local bytes_left = tonumber(ARGV[#ARGV])
+for i = 1, #ARGV - 1, 2 do
     local customer, item = ARGV[i], ARGV[i + 1]
     local key = item_key(customer, item)
     local held = call('HMGET', key, 'role', 'kind', 'version', 'expires', 'value')
@@ -22,5 +24,11 @@ for i = 1, #ARGV, 2 do
     columns[n + 3], columns[n + 4] = held[3], held[4]
     columns[n + 5] = (kind == 'STRING' and held[5]) or (kind == 'HASH' and call('HGETALL', fields_key(customer, item)))
     n = n + 5
+    if kind == 'HASH' then
+        for _, part in ipairs(columns[n]) do bytes_left = bytes_left - #part end
+    elseif columns[n] then
+        bytes_left = bytes_left - #columns[n]
+    end
+    if bytes_left < 0 then break end
 end
 return columns
