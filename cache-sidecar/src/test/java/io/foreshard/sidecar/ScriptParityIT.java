@@ -2,6 +2,7 @@ package io.foreshard.sidecar;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lua scripts get the same bytes from the sidecar as from a real Redis 7.0. */
 class ScriptParityIT {
@@ -40,6 +43,12 @@ class ScriptParityIT {
             "return {(('abc'):gsub('.', {a = 'x'})), (('abc'):gsub('b', string.upper))}",
             "return {xpcall(function() error('inner', 0) end, function(e) return 'got ' .. e end)}",
             "return {redis.sha1hex(''), #redis.call('time'), redis.replicate_commands()}",
+            "return string.match('123e4567-e89b-12d3-a456-426614174000', '^%x+-%x+-%x+-%x+-%x+$')",
+            "return {string.match('2026-03-04T05:06:07.123456+00:00', '(%d+)-(%d+)-(%d+)T(%d+):(%d+):(%d+)')}",
+            "return #string.match(string.rep('x ', 30000), '^%s*(.-)%s*$')",
+            "return {string.match(string.rep('a=1,', 500) .. 'id = (x(y))', '.*%f[%a](%a+)%s*=%s*(%b())()')}",
+            "return {string.find('', ''), string.find(1221, '(%d)%1'), (pcall(string.find, 'a', '[a')), string.find('abab', 'a.', -2)}",
+            "redis.setresp(2) redis.set_repl(redis.REPL_ALL) return {redis.sha1hex(1), redis.sha1hex({}), (pcall(redis.sha1hex))}",
             "error('mine')",
             "return nosuch",
             "leak = 1",
@@ -64,6 +73,67 @@ class ScriptParityIT {
                 }
                 assertAll(comparisons);
             }
+        }
+    }
+
+    @Test
+    void every_name_and_command_of_redis_is_there_or_voids_the_script() throws IOException {
+        String listing = """
+                local names = {}
+                for name, value in pairs(_G) do
+                  table.insert(names, name)
+                  for field in pairs(type(value) == 'table' and name ~= '_G' and value or {}) do table.insert(names, name .. '.' .. field) end
+                end
+                return names""";
+        try (RawConnection ours = SERVERS.toSidecar();
+                RawConnection theirs = SERVERS.toRedis()) {
+            List<String> names = words(theirs.call("EVAL", listing, "0"));
+            assertTrue(names.contains("cjson.decode"), names.toString());
+            List<String> hidden = new ArrayList<>();
+            for (String name : names) {
+                String source = "local ok, value = pcall(function() return " + name + " end) return ok and type(value)";
+                String answer = ours.call("EVAL", source, "0");
+                if (!answer.startsWith("-UNSUPPORTED") && !answer.equals(theirs.call("EVAL", source, "0"))) {
+                    hidden.add(name);
+                }
+            }
+            for (String command : words(theirs.call("COMMAND", "LIST"))) {
+                if (!command.contains("|")
+                        && !theirs.call("COMMAND", "INFO", command).contains("+noscript")
+                        && ours.call("EVAL", "return redis.pcall(ARGV[1])", "0", command)
+                                .contains("Unknown Redis command")) {
+                    hidden.add(command);
+                }
+            }
+            assertEquals(List.of(), hidden);
+        }
+    }
+
+    private static List<String> words(String array) {
+        return array.lines()
+                .filter(line -> !line.startsWith("*") && !line.startsWith("$"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pcall(function() return cjson.decode('1') end)",
+                "pcall(loadstring, '')",
+                "pcall(redis.setresp, 3)",
+                "xpcall(function() return _G end, tostring)",
+                "redis.pcall('object', 'encoding', KEYS[1])",
+                "return {double = 1.5}",
+                "return {1, {map = {a = 1}}}"
+            })
+    void what_the_sidecar_lacks_voids_a_script_even_if_that_catches_the_error(String lacking) throws IOException {
+        try (RawConnection ours = SERVERS.toSidecar()) {
+            ours.call("SET", "lua:valid", "1");
+
+            String answer = ours.call("EVAL", "redis.call('del', KEYS[1]) " + lacking, "1", "lua:valid");
+
+            assertTrue(answer.startsWith("-UNSUPPORTED"), answer);
+            assertEquals(":1\r\n", ours.call("INCRBY", "lua:valid", "0"));
         }
     }
 }

@@ -29,6 +29,10 @@ final class MissingCommands {
             "sort_ro",
             "wait");
 
+    /** Redis lets scripts call these too, which administer a server. */
+    private static final Set<String> ADMINISTRATIVE =
+            Set.of("asking", "lastsave", "lolwut", "pfdebug", "pfselftest", "restore-asking", "xsetid");
+
     private static final Map<String, String> REFUSALS = new HashMap<>();
 
     static {
@@ -84,5 +88,16 @@ final class MissingCommands {
      */
     static Optional<String> refusal(String name) {
         return Optional.ofNullable(REFUSALS.get(name));
+    }
+
+    /**
+     * Returns the refusal of any command that Redis has, since a script that caught the error for an unknown one would go on differently than there.
+     *
+     * @param name in lower case
+     */
+    static Optional<String> refusalInScript(String name) {
+        return PROBED.contains(name) || ADMINISTRATIVE.contains(name)
+                ? Optional.of(Reply.Failure.UNSUPPORTED + "'" + name + "' cannot be called from a script")
+                : refusal(name);
     }
 }

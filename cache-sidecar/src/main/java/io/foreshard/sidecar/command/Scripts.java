@@ -157,8 +157,8 @@ final class Scripts {
         private Plan plan(Arguments call) throws CommandException {
             Command command = commands.apply(call.command());
             if (command == null) {
-                throw new CommandException(
-                        MissingCommands.refusal(call.command()).orElse("ERR Unknown Redis command called from script"));
+                throw new CommandException(MissingCommands.refusalInScript(call.command())
+                        .orElse("ERR Unknown Redis command called from script"));
             }
             if (!command.isComposable()) {
                 throw CommandException.unsupported("'" + command.name() + "' cannot be called from a script");

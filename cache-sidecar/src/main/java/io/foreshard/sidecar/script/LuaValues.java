@@ -5,6 +5,7 @@ import io.foreshard.sidecar.resp.Reply;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import party.iroiro.luajava.Lua;
@@ -15,14 +16,31 @@ final class LuaValues {
     private static final int MAX_DEPTH = 32;
     private static final int ELEMENT_BYTES = 64;
 
+    /** A table with one of these fields stands for a type of RESP3. */
+    private static final Map<String, Lua.LuaType> RESP3_FIELDS = Map.of(
+            "double",
+            Lua.LuaType.NUMBER,
+            "big_number",
+            Lua.LuaType.STRING,
+            "verbatim_string",
+            Lua.LuaType.TABLE,
+            "map",
+            Lua.LuaType.TABLE,
+            "set",
+            Lua.LuaType.TABLE);
+
     private final Lua lua;
 
     /** A table can refer to one string or to itself any number of times, so a result can be far larger than the script's memory. */
     private long remainingBytes;
 
-    /** A result is too large or too deeply nested. */
-    static final class TooLargeException extends RuntimeException {
+    /** A result cannot be passed on, which voids its script. */
+    static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
+
+        RefusedException(String why) {
+            super(why, null, false, false);
+        }
     }
 
     LuaValues(Lua lua, long maxBytes) {
@@ -92,7 +110,7 @@ final class LuaValues {
         Lua.LuaType type = Objects.requireNonNull(lua.type(-1));
         remainingBytes -= ELEMENT_BYTES + (type == Lua.LuaType.STRING ? lua.rawLength(-1) : 0);
         if (remainingBytes < 0 || depth > MAX_DEPTH) {
-            throw new TooLargeException();
+            throw new RefusedException("the script exceeded its limit of memory");
         }
         Reply reply = switch (type) {
             case STRING -> new Reply.Bulk(Bytes.wrap(bytes(lua, -1)));
@@ -122,6 +140,14 @@ final class LuaValues {
     }
 
     private Reply array(int depth) {
+        RESP3_FIELDS.forEach((field, type) -> {
+            lua.push(field);
+            lua.rawGet(-2);
+            if (lua.type(-1) == type) {
+                throw new RefusedException("scripts cannot return the type '" + field + "'");
+            }
+            lua.pop(1);
+        });
         List<Reply> elements = new ArrayList<>();
         lua.rawGetI(-1, 1);
         while (!lua.isNil(-1)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.store.Bytes;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -33,10 +34,10 @@ public final class Script {
     public static final int MAX_SOURCE_BYTES = 64 << 10;
 
     private static final int MAX_INSTRUCTIONS = 1_000_000;
-    private static final long MAX_MEMORY_BYTES = 64 << 20;
+    private static final long MAX_MEMORY_BYTES = Math.min(64 << 20, HeapShare.ONE_SCRIPT.bytes());
 
     /** What one instruction may allocate before the sandbox sees it. It can join as many strings as the source has concatenations. */
-    private static final long MAX_JOINED_BYTES = 512 << 20;
+    private static final long MAX_JOINED_BYTES = 8 * MAX_MEMORY_BYTES;
 
     /** Instructions that work on large strings are slow, so their number alone does not bound the time. */
     private static final Duration MAX_TIME = Duration.ofSeconds(5);
@@ -101,6 +102,10 @@ public final class Script {
         if (source.length > 0 && source[0] == 0x1b) {
             return Optional.of(new Reply.Failure(error + "bytecode is not accepted"));
         }
+        if (source.length > 1 && source[0] == '#' && source[1] == '!') {
+            return Optional.of(
+                    refused("scripts cannot begin with a line of flags (#!)").reply());
+        }
         ByteBuf text = PooledByteBufAllocator.DEFAULT.directBuffer(source.length + 1);
         try {
             lua.load(text.writeBytes(source).writeByte(' ').nioBuffer(), "@user_script");
@@ -123,14 +128,24 @@ public final class Script {
         push(lua, caller -> LuaValues.pushFunctionOf(caller, commands.apply(request(caller))));
         push(lua, caller -> caller.push(sha1(LuaValues.bytes(caller, 1))));
         push(lua, caller -> caller.push(System.nanoTime() - deadlineNanos > 0));
+        push(lua, caller -> caller.push(isQuickSearch(caller)));
         lua.push(MAX_INSTRUCTIONS);
         lua.push(maxMemoryBytes);
-        lua.pCall(8, 3);
+        lua.pCall(9, 3);
         try {
             return outcome(lua);
-        } catch (LuaValues.TooLargeException e) {
-            return exceeded("memory");
+        } catch (LuaValues.RefusedException e) {
+            return refused(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The sandbox passes the text, the pattern, the mode and the first position. */
+    private static boolean isQuickSearch(Lua lua) {
+        return PatternSteps.isQuick(
+                Objects.requireNonNull(lua.toDirectBuffer(1)),
+                LuaValues.bytes(lua, 2),
+                PatternSteps.Mode.valueOf(Objects.requireNonNull(lua.toString(3))),
+                lua.toInteger(4));
     }
 
     /** Pushes a function that pushes one result. */
@@ -166,12 +181,11 @@ public final class Script {
         String error = ((Reply.Bulk) result).value().utf8();
         return hasLine
                 ? failed(new Reply.Failure(error + " script: " + sha1 + ", on @user_script:" + line + "."))
-                : exceeded(error);
+                : refused(error);
     }
 
-    private Outcome exceeded(String limit) {
-        return failed(new Reply.Failure(Reply.Failure.UNSUPPORTED + "the script exceeded its limit of " + limit
-                + ", and nothing was done; script: " + sha1));
+    private Outcome refused(String why) {
+        return failed(new Reply.Failure(Reply.Failure.UNSUPPORTED + why + ", and nothing was done; script: " + sha1));
     }
 
     private static Outcome failed(Reply error) {

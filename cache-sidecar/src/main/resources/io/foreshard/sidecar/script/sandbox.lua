@@ -1,18 +1,27 @@
 -- Runs one script of a client. The script sees only the globals that are listed here, so it reaches neither Java nor files nor the network.
--- Returns true and the script's result, or false, an error and the line at which it was raised. A limit is an error without a line.
-local script, keys, arguments, command, sha1, is_overdue, max_instructions, max_bytes = ...
+-- Returns true and the script's result, or false, an error and the line at which it was raised. A refusal is an error without a line.
+local script, keys, arguments, command, sha1, is_overdue, is_quick, max_instructions, max_bytes = ...
 -- The script can replace the functions of string, table and math, so the checks use only these copies.
 local max, abs = math.max, math.abs
 local sethook, getinfo, gcinfo, select, type, error, pcall = debug.sethook, debug.getinfo, gcinfo, select, type, error, pcall
 local format, rep, gsub, find, match, gmatch = string.format, string.rep, string.gsub, string.find, string.match, string.gmatch
 local concat, sort, insert, remove = table.concat, table.sort, table.insert, table.remove
 
-local MAX_PATTERN_STEPS, MAX_PATTERN_LENGTH, MAX_SHIFTED = 1e9, 1024, 1e6
-local exceeded
+local MAX_PATTERN_LENGTH, MAX_SHIFTED = 1024, 1e6
+local refusal
+
+local function refuse(why)
+    refusal = refusal or why
+    error(refusal, 0)
+end
 
 local function stop(limit)
-    exceeded = exceeded or limit
-    error(exceeded, 0)
+    refuse('the script exceeded its limit of ' .. limit)
+end
+
+-- Stands in for a function that Redis has. A script that went on without it would give a wrong answer.
+local function lacking(name)
+    return function() refuse("scripts cannot use '" .. name .. "'") end
 end
 
 local function reserve(bytes, caller)
@@ -23,7 +32,7 @@ local function reserve(bytes, caller)
     end
 end
 
--- It runs before every instruction, because a string can double in one. Once a limit is exceeded every instruction fails, so pcall cannot hide that.
+-- It runs before every instruction, because a string can double in one. After a refusal every instruction fails, so pcall cannot hide that.
 local instructions, max_kib, line = 0, max_bytes / 1024, 1
 local function hook(event, new_line)
     if event == 'line' then
@@ -33,7 +42,7 @@ local function hook(event, new_line)
         return
     end
     instructions = instructions + 1
-    if exceeded or instructions > max_instructions then stop('instructions') end
+    if refusal or instructions > max_instructions then stop('instructions') end
     if instructions % 64 == 0 and is_overdue() then stop('time') end
     if gcinfo() > max_kib then reserve(0) end
 end
@@ -43,38 +52,32 @@ local function length(value)
     return type(value) == 'string' and #value or 32
 end
 
--- Refuses a pattern whose backtracking could take too long. Every repetition multiplies the ways to divide the text, except for one at the pattern's end.
-local function check_pattern(text, pattern, plain, anchors)
-    local n = length(text)
-    local steps = (n + 1) * length(pattern)
-    if type(pattern) == 'string' and not plain then
-        if #pattern > MAX_PATTERN_LENGTH then stop('time') end
-        local bare = gsub(pattern, '%%(.)', function(class) return find(class, '[b1-9]') and '*x' or 'x' end)
-        bare = gsub(gsub(bare, '%[%^?.[^%]]*%]', 'x'), '[*+?-]%)*$', '')
-        if anchors and find(bare, '^^') then steps = n + #pattern end
-        for i = 1, select(2, gsub(bare, '[*+-]', '')) do steps = steps * (n + i) / i end
-        steps = steps * 2 ^ select(2, gsub(bare, '%?', ''))
-    end
-    if steps > MAX_PATTERN_STEPS or is_overdue() then stop('time') end
+-- Refuses a search whose backtracking would take too long. The modes are those of PatternSteps.java. Lua itself rejects arguments of other types.
+local function check_pattern(text, pattern, mode, from)
+    if type(text) == 'number' then text = text .. '' end
+    if type(pattern) == 'number' then pattern = pattern .. '' end
+    if type(text) ~= 'string' or type(pattern) ~= 'string' then return end
+    if mode ~= 'PLAIN' and #pattern > MAX_PATTERN_LENGTH then stop('time') end
+    if is_overdue() or not is_quick(text, pattern, mode, tonumber(from) or 1) then stop('time') end
 end
 
 function string.find(text, pattern, from, plain)
-    check_pattern(text, pattern, plain, true)
+    check_pattern(text, pattern, plain and 'PLAIN' or 'FIND', from)
     return find(text, pattern, from, plain)
 end
 
 function string.match(text, pattern, from)
-    check_pattern(text, pattern, false, true)
+    check_pattern(text, pattern, 'MATCH', from)
     return match(text, pattern, from)
 end
 
 function string.gmatch(text, pattern)
-    check_pattern(text, pattern, false, false)
+    check_pattern(text, pattern, 'GMATCH')
     return gmatch(text, pattern)
 end
 
 function string.gsub(text, pattern, replacement, limit)
-    check_pattern(text, pattern, false, true)
+    check_pattern(text, pattern, 'GSUB')
     if type(replacement) == 'table' then
         return gsub(text, pattern, function(key) return replacement[key] end, limit)
     elseif type(replacement) == 'function' then
@@ -124,7 +127,8 @@ function table.remove(list, ...)
     return remove(list, ...)
 end
 
-string.dump, string.gfind, table.foreach, table.foreachi = nil, nil, nil, nil
+string.dump, string.gfind = lacking('string.dump'), string.gmatch
+table.foreach, table.foreachi = lacking('table.foreach'), lacking('table.foreachi')
 
 local function redis_pcall(...)
     local request, bytes = {...}, 0
@@ -151,10 +155,21 @@ local redis = {
         return {err = find(text, ' ', 1, true) and text or 'ERR ' .. text}
     end,
     status_reply = function(text) return {ok = text} end,
-    sha1hex = function(text) return sha1(tostring(text)) end,
+    sha1hex = function(...)
+        if select('#', ...) ~= 1 then error({err = 'ERR wrong number of arguments'}) end
+        local text = ...
+        return sha1((type(text) == 'string' or type(text) == 'number') and text .. '' or '')
+    end,
     replicate_commands = function() return true end,
     log = function() end,
     LOG_DEBUG = 0, LOG_VERBOSE = 1, LOG_NOTICE = 2, LOG_WARNING = 3,
+    setresp = function(version) if version ~= 2 then lacking('redis.setresp')() end end,
+    set_repl = function(targets) if targets ~= 3 then lacking('redis.set_repl')() end end,
+    REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
+    acl_check_cmd = lacking('redis.acl_check_cmd'),
+    breakpoint = function() return false end,
+    debug = function() end,
+    REDIS_VERSION = '7.0.15', REDIS_VERSION_NUM = 0x07000f,
 }
 
 -- As in Redis, a script that catches the error of a command gets its text.
@@ -178,9 +193,14 @@ local globals = {
     end,
 }
 local missing_libraries = {bit = true, cjson = true, cmsgpack = true, struct = true}
+local missing_globals = {
+    _G = true, getfenv = true, setfenv = true, load = true, loadstring = true, collectgarbage = true, gcinfo = true, newproxy = true,
+    coroutine = true, __redis__err__handler = true,
+}
 setfenv(script, setmetatable(globals, {
     __index = function(_, name)
-        if missing_libraries[name] then error({err = "UNSUPPORTED scripts cannot use the library '" .. name .. "';"}) end
+        if missing_libraries[name] then refuse("scripts cannot use the library '" .. name .. "'") end
+        if missing_globals[name] then refuse("the script accessed the nonexistent global variable '" .. name .. "', which only Redis has") end
         error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
     end,
     __newindex = function() error('Attempt to modify a readonly table', 2) end,
@@ -204,7 +224,7 @@ end, function(failure)
 end)
 sethook()
 
-if exceeded then return false, exceeded end
+if refusal then return false, refusal end
 if succeeded then return true, result end
 if type(result) == 'table' and type(rawget(result, 'err')) == 'string' then return false, rawget(result, 'err'), line end
 -- An error that arises in this file, such as a stack overflow in the hook, starts with a position that means nothing to the client.
