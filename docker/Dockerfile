@@ -14,6 +14,6 @@ COPY --from=build /src/target/dist/foreshard /opt/foreshard
 COPY docker/healthy /usr/local/bin/
 COPY docker/entrypoint /opt/foreshard/lib/
 USER foreshard
-ENV PATH="/opt/foreshard/bin:$PATH" JAVA_OPTS="-XX:MaxRAMPercentage=70"
+ENV PATH="/opt/foreshard/bin:$PATH"
 ENTRYPOINT ["/opt/foreshard/lib/entrypoint"]
 CMD ["foreshard", "--help"]

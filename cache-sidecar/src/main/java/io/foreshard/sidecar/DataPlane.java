@@ -11,6 +11,7 @@ import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Updates;
 import io.foreshard.sidecar.items.WritePath;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.server.CommandRunner;
 import io.foreshard.sidecar.server.RequestLog;
 import java.time.InstantSource;
@@ -22,8 +23,11 @@ import java.util.function.Predicate;
 /** Reads and writes items through the caches and at their homes. Thread-safe. */
 final class DataPlane implements AutoCloseable {
 
-    /** 120 MB at most. If more than half as many items are in use, copies of other processes are sometimes not accepted. */
-    private static final int FLOORS = 1 << 20;
+    private static final int BYTES_PER_FLOOR = 115;
+
+    /** If more than half as many items are in use, the region sometimes has to confirm the copies of other processes. */
+    private static final int FLOORS =
+            (int) Long.highestOneBit(Math.min(1 << 20, HeapShare.FLOORS.bytes() / BYTES_PER_FLOOR));
 
     /** When what was on its way during a purge is purged. */
     private static final long PURGE_AGAIN_MILLIS = 700;

@@ -19,14 +19,17 @@ import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.schemas.topics.TopicHandler;
+import io.foreshard.sidecar.changes.CacheKeeper;
 import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.log.AccessLog;
+import io.foreshard.sidecar.regional.StandingIndex;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -114,6 +117,12 @@ final class Messaging {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);
         supervisor.startLoop("change-follower", follower);
+    }
+
+    CacheKeeper cacheKeeper(StandingIndex index, Set<PartitionId> nearby) {
+        Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
+        return resources.add(
+                new CacheKeeper(client, name(Topic.ITEM_CHANGES), index, nearby, clockSkew, schemas, clock));
     }
 
     /** Passes the records of the topic to the handler, in the background. */

@@ -27,8 +27,6 @@ import io.foreshard.core.access.Staleness;
 import io.foreshard.core.capacity.PartitionChooser;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.AllowedHomes;
-import io.foreshard.core.prefetch.PrefetchSchedule;
-import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
@@ -42,10 +40,8 @@ import io.foreshard.runtime.StatusServer;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
-import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.PartitionStatus;
-import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.changes.ChangeFollower;
 import io.foreshard.sidecar.changes.StreamWatch;
@@ -54,7 +50,6 @@ import io.foreshard.sidecar.command.KeySpace;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.NewCustomers;
-import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Streams;
@@ -65,11 +60,6 @@ import io.foreshard.sidecar.policy.NearestHome;
 import io.foreshard.sidecar.policy.PartitionStates;
 import io.foreshard.sidecar.policy.RegionPolicies;
 import io.foreshard.sidecar.policy.TableSignUps;
-import io.foreshard.sidecar.prefetch.HintIntake;
-import io.foreshard.sidecar.prefetch.PrefetchHomes;
-import io.foreshard.sidecar.prefetch.Prefetcher;
-import io.foreshard.sidecar.prefetch.RunRegions;
-import io.foreshard.sidecar.prefetch.SharedRequestPrefetch;
 import io.foreshard.sidecar.regional.RedisRegionalCache;
 import io.foreshard.sidecar.server.RespServer;
 import io.foreshard.sidecar.transport.EventLoops;
@@ -78,6 +68,7 @@ import io.foreshard.workflows.homes.CustomerAssignments;
 import io.foreshard.workflows.homes.SignUps;
 import io.foreshard.workflows.policies.PolicyFollower;
 import io.foreshard.workflows.policies.PolicyTopic;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -108,14 +99,6 @@ final class SidecarProcess implements Service {
     /** Older shadows that are still open are found when the executor publishes their next event. */
     private static final Duration SHADOWS_LOOKBACK = Duration.ofMinutes(10);
 
-    /** Hints given longer ago have had their time, in all but the slowest clocks. */
-    private static final Duration HINTS_LOOKBACK = Duration.ofMinutes(5);
-
-    /** How long before the expected access an item is fetched, clock time. */
-    private static final Duration PREFETCH_LEAD = Duration.ofSeconds(5);
-
-    private static final int MAX_HINTS = 10_000;
-
     private static final Duration LEASE = Duration.ofSeconds(5);
     private static final Duration LEASE_MARGIN = Duration.ofSeconds(1);
 
@@ -138,6 +121,7 @@ final class SidecarProcess implements Service {
                     ControlPlaneException.class,
                     StoreException.class,
                     KafkaException.class,
+                    UncheckedIOException.class,
                     CompletionException.class));
     private final ScheduledExecutorService timer = DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
     private final SidecarStores partitions;
@@ -205,13 +189,19 @@ final class SidecarProcess implements Service {
         directory = directory(homes, policies);
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
-        SharedRequestPrefetch onRequest =
-                new SharedRequestPrefetch(new RequestPrefetch(region, topology, requestPrefetch()), clock);
-        messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, onRequest::written));
+        Prefetching prefetching =
+                new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
+        messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
         policies.listen(plane::purge);
         followPolicies(policies, lease);
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
-        prefetch(policies, homes, shadows, onRequest);
+        prefetching.start(messaging, resources, supervisor);
+        if (regional instanceof RedisRegionalCache cache
+                && configuration.sidecar().standingCopies().isOn()) {
+            supervisor.start(prefetching
+                    .keeping(cache, messaging, partitions.local().keySet(), watermarks)
+                    .electedBy(new Election(etcd, lease, prefetching.keeperName(), name())));
+        }
         publishChanges(map.rule().orElseThrow(), lease);
         supervisor.start(
                 Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
@@ -410,41 +400,6 @@ final class SidecarProcess implements Service {
             metrics.watch(partition, plane.homes());
         }
         return watch;
-    }
-
-    /** A prefetched copy is held for as long as the shortest of those that came with it. */
-    private RequestPrefetch.Settings requestPrefetch() {
-        SidecarSettings settings = configuration.sidecar();
-        long hold = Math.round(settings.cacheTimeToLive().toMillis() * (1 - ReadPath.TIME_TO_LIVE_JITTER));
-        return RequestPrefetch.Settings.of(hold, settings.prefetchPerSecond());
-    }
-
-    private void prefetch(RegionPolicies policies, HomeMap homes, Shadows shadows, SharedRequestPrefetch onRequest) {
-        PrefetchSchedule schedule = new PrefetchSchedule(
-                new PrefetchSchedule.Limits(
-                        PREFETCH_LEAD.toMillis(),
-                        MAX_HINTS,
-                        configuration.sidecar().prefetchPerSecond()),
-                configuration.controlGroup(),
-                policies::allowsPrefetch);
-        HintIntake intake = new HintIntake(region, configuration.timeScale(), schedule, clock, metrics.registry());
-        RunRegions runs = new RunRegions(region);
-        Prefetcher prefetcher = resources.add(new Prefetcher(
-                intake,
-                onRequest,
-                runs,
-                new PrefetchHomes(topology, homes, plane.homes(), shadows, policies::allowsPrefetch),
-                plane.reads(),
-                metrics.registry(),
-                clock));
-        supervisor.start(prefetcher.task());
-        metrics.listen(prefetcher::accessed);
-        if (configuration.sidecar().prefetchPerSecond() > 0) {
-            plane.reads().listen(prefetcher);
-            plane.local().onUnusedPrefetch(prefetcher::dropped);
-        }
-        messaging.follow(Topic.ACCESS_RUNS, AccessRun.class, HINTS_LOOKBACK, runs);
-        messaging.follow(Topic.PREFETCH_HINTS, PrefetchHint.class, HINTS_LOOKBACK, intake);
     }
 
     DataPlane plane() {

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
@@ -90,6 +93,56 @@ class PipelineIT {
                         : i % 4 == 1
                                 ? "+OK\r\n"
                                 : i % 4 == 2 ? "$" + ("v" + (i - 1)).length() + "\r\nv" + (i - 1) + "\r\n" : ":1\r\n");
+    }
+
+    /** The first command may arrive by itself, as from a client that does not collect them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET c:k",
+                "INCR c:k;EXPIRE c:k 100;TTL c:k",
+                "SETNX c:k 1;GET c:k;DEL c:k",
+                "EVAL return(redis.call('incr',KEYS[1])) 1 c:k",
+                "MULTI;INCR c:k;EXEC"
+            })
+    void thirty_commands_on_one_distant_key_take_at_most_four_round_trips(String cycle) throws Exception {
+        String[] lines = cycle.split(";", -1);
+        List<List<String>> commands = IntStream.range(0, 30)
+                .mapToObj(i -> List.of(lines[i % lines.length].split(" ", -1)))
+                .toList();
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of("sidecar.defaultMode", "strict"), 400);
+                RawConnection client = new RawConnection(sidecar.port())) {
+            client.send(RawConnection.encode(commands.get(0)));
+            Thread.sleep(50);
+            List<String> replies = new ArrayList<>(pipeline(client, commands.subList(1, 30)));
+            replies.add(client.reply());
+
+            assertTrue(replies.stream().noneMatch(reply -> reply.startsWith("-")), replies.toString());
+            assertTrue(sidecar.roundTrips.get() <= 4, sidecar.roundTrips + " round trips");
+        }
+    }
+
+    @Test
+    void mixed_writes_of_a_key_that_its_own_region_writes_all_the_time_are_each_done_once() throws Exception {
+        try (ModelSidecar far = new ModelSidecar(List.of(OTHER), Map.of(), 50);
+                ModelSidecar near = far.with(Map.of());
+                RawConnection client = new RawConnection(far.port());
+                RawConnection rival = new RawConnection(near.port())) {
+            List<List<String>> commands = IntStream.range(0, 10)
+                    .mapToObj(i -> i % 2 == 0 ? List.of("INCRBY", "c:k", "1000000") : List.of("EXPIRE", "c:k", "100"))
+                    .toList();
+            FutureTask<List<String>> replies = new FutureTask<>(() -> pipeline(client, commands));
+            new Thread(replies).start();
+            int increments = 0;
+            for (; !replies.isDone(); increments++) {
+                rival.call("INCR", "c:k");
+            }
+
+            assertTrue(
+                    replies.get().stream().allMatch(reply -> reply.startsWith(":")),
+                    replies.get().toString());
+            assertEquals(":" + (5_000_000 + increments) + "\r\n", rival.call("INCRBY", "c:k", "0"));
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Ticker;
@@ -112,6 +113,12 @@ class PrefetchingTest {
         return served.tier();
     }
 
+    /** A write in another region, as the change log reports it. */
+    private void write(String text) {
+        var unused = sidecar.plane.homes().write(key(text), new Mutation.Add(1)).join();
+        onRequest.written(key(text));
+    }
+
     private boolean isHeld(String text) {
         return sidecar.plane.local().get(key(text)) != null;
     }
@@ -176,7 +183,7 @@ class PrefetchingTest {
         running.close();
         intake = intake(new ControlGroup("s", 1), item -> true);
         prefetcher = prefetcher(item -> false);
-        onRequest.written(key("c:y"));
+        write("c:y");
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
         assertEquals(Tier.REMOTE_HOME, read("c:z"));
         pause(300);
@@ -248,9 +255,9 @@ class PrefetchingTest {
     @Test
     void the_customers_other_items_come_with_the_first_one_that_is_missed() {
         for (String item : List.of("a", "b", "c")) {
-            onRequest.written(key("traveller:" + item));
+            write("traveller:" + item);
         }
-        onRequest.written(key("other:x"));
+        write("other:x");
         assertEquals(Tier.REMOTE_HOME, read("traveller:a"));
         await("his other items", () -> count("fetched.items") == 2);
         assertEquals(Tier.LOCAL_CACHE, read("traveller:b"));
@@ -261,7 +268,7 @@ class PrefetchingTest {
     @Test
     void a_customer_with_ten_items_who_arrives_waits_for_his_home_once_or_twice() {
         for (int i = 0; i < 10; i++) {
-            onRequest.written(key("traveller:item" + i));
+            write("traveller:item" + i);
         }
         int asked = 0;
         for (int i = 0; i < 10; i++) {
@@ -277,13 +284,13 @@ class PrefetchingTest {
 
     @Test
     void items_that_are_never_used_together_are_no_longer_fetched_together() {
-        onRequest.written(key("loner:a"));
-        onRequest.written(key("loner:b"));
+        write("loner:a");
+        write("loner:b");
         for (int i = 0; i < 3; i++) {
             assertEquals(Tier.REMOTE_HOME, read("loner:a"));
             pause(100);
-            onRequest.written(key("loner:a"));
-            onRequest.written(key("loner:b"));
+            write("loner:a");
+            write("loner:b");
             sidecar.plane.local().purge(key -> true);
         }
         double before = count("fetched.items");
@@ -354,7 +361,7 @@ class PrefetchingTest {
     @Test
     void what_is_asked_for_together_is_not_fetched_ahead_of_itself() {
         for (String item : List.of("a", "b", "c")) {
-            onRequest.written(key("traveller:" + item));
+            write("traveller:" + item);
         }
         var asked = sidecar.plane.reads().read(List.of(key("traveller:a"), key("traveller:b")), false);
         asked.forEach(CompletableFuture::join);

@@ -1,16 +1,21 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -20,6 +25,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,38 +129,67 @@ final class HomeConnection implements AutoCloseable {
     private void readGroups(List<List<HomeRequest.Read>> groups) {
         List<HomeRequest.Read> all = new ArrayList<>();
         groups.forEach(all::addAll);
+        Deque<HomeRequest.Read> unread = new ArrayDeque<>(all);
+        long charged = 0;
         try {
-            for (int from = 0; from < all.size(); from += READS_PER_CALL) {
-                readBatch(all.subList(from, Math.min(all.size(), from + READS_PER_CALL)));
+            while (!unread.isEmpty()) {
+                charged += readNext(unread);
             }
         } catch (Error e) {
             all.forEach(read -> homes.giveUp(read, Routing.Reason.BROKEN, SEE_LOG));
             throw e;
+        } finally {
+            homes.loaded().giveBack(charged);
         }
     }
 
-    private void readBatch(List<HomeRequest.Read> candidates) {
-        List<HomeRequest.Read> batch =
-                candidates.stream().filter(homes::isInTime).toList();
+    /** Answers as many reads as one call brings, and returns the bytes that their values have taken from the budget. */
+    private long readNext(Deque<HomeRequest.Read> unread) {
+        List<HomeRequest.Read> batch = Stream.generate(unread::remove)
+                .limit(Math.min(unread.size(), READS_PER_CALL))
+                .filter(homes::isInTime)
+                .toList();
         if (batch.isEmpty()) {
-            return;
+            return 0;
         }
         long asOfMillis = homes.nowMillis();
+        long charged = 0;
         try {
             List<PartitionStore.Located> located = batch.stream()
                     .map(read -> new PartitionStore.Located(
                             read.key().item(), read.home().epoch()))
                     .toList();
-            List<ReadOutcome> outcomes = guarded(() -> store.read(located));
-            for (int i = 0; i < batch.size(); i++) {
-                homes.onRead(batch.get(i), outcomes.get(i), asOfMillis);
+            List<ReadOutcome> outcomes = guarded(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));
+            if (outcomes.isEmpty()) {
+                throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
+            for (int i = 0; i < outcomes.size(); i++) {
+                charged += answer(batch.get(i), outcomes.get(i), asOfMillis);
+            }
+            // The latest go first, so that another client's small read does not wait for all of a pipeline's large
+            // values.
+            batch.subList(outcomes.size(), batch.size()).forEach(unread::addFirst);
         } catch (StoreException e) {
             warnings.warn("partition '{}' failed: {}", store.id(), e.getMessage());
             batch.forEach(read -> homes.onFailure(read, e));
         } catch (RuntimeException e) {
             batch.forEach(read -> homes.onDefect(read, e));
         }
+        return charged;
+    }
+
+    private long answer(HomeRequest.Read read, ReadOutcome outcome, long asOfMillis) {
+        long bytes = outcome instanceof ReadOutcome.Answered answered
+                ? ByteBudget.counted(answered.value().map(ItemValue::size).orElse(0L))
+                : 0;
+        if (!homes.loaded().take(bytes)) {
+            read.result()
+                    .completeExceptionally(
+                            new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE));
+            return 0;
+        }
+        homes.onRead(read, outcome, asOfMillis);
+        return bytes;
     }
 
     /** An error can strike after the store has applied a write, so its client must not be answered that nothing was done. */

@@ -9,6 +9,8 @@ import io.foreshard.core.access.Routing;
 public final class HomeException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
+    private static final String BEHIND_UNKNOWN =
+            "this was not done, since it is unknown whether the write before it was";
 
     private final Routing.Reason reason;
 
@@ -28,6 +30,16 @@ public final class HomeException extends RuntimeException {
             case BROKEN -> "ERR the home of " + item + " failed";
         };
         return new HomeException(reason, why.isEmpty() ? text : text + "; " + why);
+    }
+
+    /** For a write that must not overtake an earlier one, which may still take effect. */
+    public static HomeException behindUnknown(Key key) {
+        return of(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN);
+    }
+
+    /** Returns whether an answer says that its write, or one before it, may still take effect. */
+    public static boolean blocksLaterWrites(String answer) {
+        return answer.startsWith("UNKNOWN ") || answer.endsWith(BEHIND_UNKNOWN);
     }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */

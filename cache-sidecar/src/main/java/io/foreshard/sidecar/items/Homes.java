@@ -14,6 +14,8 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.StoreGate;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -41,6 +43,7 @@ public final class Homes implements AutoCloseable {
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final HomeMap map;
+    private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
     private final Settings settings;
     private final Routing routing;
@@ -261,6 +264,11 @@ public final class Homes implements AutoCloseable {
             reported = Routing.Reason.UNREACHABLE;
         }
         request.result().completeExceptionally(HomeException.of(request.key(), reported, why));
+    }
+
+    /** Returns the budget for values that have been read, until their batch ends. */
+    ByteBudget loaded() {
+        return loaded;
     }
 
     long nowMillis() {

@@ -20,6 +20,9 @@ public final class Lookup extends CompletableFuture<Served> {
     /** What the region's cache had. */
     Found found = Found.NOTHING;
 
+    /** Whether the region's cache has kept that beyond its time to live. */
+    boolean isStanding;
+
     Lookup(Key key, long token, long keepUntilMillis) {
         this.key = key;
         this.token = token;

@@ -1,7 +1,11 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
+import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.sidecar.items.RegionalCache.Found;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -38,6 +42,7 @@ public final class ReadPath {
     private final Homes homes;
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
+    private final ByteBudget fromRegion = new ByteBudget(HeapShare.FROM_REGION.bytes());
     private volatile MissListener listener = new MissListener() {};
 
     /** The caches, nearest first. */
@@ -51,6 +56,9 @@ public final class ReadPath {
 
         /** A request waited for a prefetch of this key, which has come. */
         default void joined(Key key) {}
+
+        /** A standing copy has answered a request that would otherwise have waited for the home. */
+        default void spared(ItemCopy copy) {}
     }
 
     /** @param timeToLive of requested copies in caches, clock time */
@@ -181,28 +189,58 @@ public final class ReadPath {
         AtomicInteger pending = new AtomicInteger(lookups.size());
         for (Lookup lookup : lookups) {
             Consumer<Found> then = found -> {
-                lookup.found = found;
+                lookup.found = fromRegion.take(bytesOf(found)) ? found : Found.NOTHING;
                 if (lookups.size() == 1 || pending.decrementAndGet() == 0) { // one key needs no atomic step
                     takeFromRegion(lookups);
                 }
             };
             if (local.allows(lookup.key)) {
-                regional.read(lookup.key, then);
+                regional.read(lookup.key, found -> confirmIfOld(lookup, found, then));
             } else {
                 then.accept(Found.NOTHING);
             }
         }
     }
 
+    /** Asks the region about a copy that this process alone would have to reject. An item that was never written is in no change log. */
+    private void confirmIfOld(Lookup lookup, Found found, Consumer<Found> then) {
+        ItemCopy copy = found.copy();
+        long now = copy == null ? 0 : clock.millis();
+        if (copy == null
+                || copy.version() == 0
+                || !copy.watermark().clocksAgree()
+                || (isValid(copy, now) && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis()))) {
+            then.accept(found);
+        } else {
+            lookup.isStanding = copy.keptUntilMillis() <= now;
+            regional.confirm(found, lookup.isPrefetch() ? 0 : retainedUntilMillis(now), then);
+        }
+    }
+
+    private static long bytesOf(Found found) {
+        ItemCopy copy = found.copy();
+        return copy == null ? 0 : ByteBudget.counted(copy.size());
+    }
+
     private void takeFromRegion(List<Lookup> lookups) {
         long now = clock.millis();
         for (Lookup lookup : lookups) {
+            fromRegion.giveBack(bytesOf(lookup.found));
             ItemCopy copy = lookup.found.copy();
             if (copy != null && isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
                 answer(lookup, copy, Tier.REGIONAL_CACHE);
+                if (lookup.isStanding && !lookup.isPrefetch()) {
+                    listener.spared(copy);
+                }
+            } else if (copy != null
+                    && lookup.isPrefetch()
+                    && lookup.isStanding
+                    && copy.isAsYoungAs(staleness.oldestMillis(now))) {
+                lookup.complete(new Served(copy, Tier.REGIONAL_CACHE)); // it is there for the request
             }
         }
         List<Lookup> missing = unanswered(lookups);
+        missing.forEach(lookup -> lookup.found = new Found(null, lookup.found.token()));
         if (!missing.isEmpty()) {
             joinOrAskHomes(missing, now);
         }
@@ -293,12 +331,30 @@ public final class ReadPath {
         } else if (lookup.isPrefetch()) {
             local.keep(lookup.key, lookup.keepUntilMillis);
         }
+        if (!lookup.isPrefetch() && !tier.isCache() && lookup.found.isKnown()) {
+            noteUse(lookup.key, copy.home(), copy.endMillis(), true);
+        }
         lookup.complete(new Served(copy, tier));
+    }
+
+    /** A client that reads from caches has written an item, and will probably read it too. */
+    public void wrote(Written written) {
+        noteUse(written.key(), written.home(), written.endMillis(), false);
+    }
+
+    private void noteUse(Key key, Home home, long endMillis, boolean isRead) {
+        if (!key.isStrict() && StandingRule.livesLongEnough(endMillis, clock.millis())) {
+            regional.used(new RegionalCache.Use(key, homes.tierOf(home.partition()) == Tier.REMOTE_HOME, isRead));
+        }
     }
 
     /** The first request for a prefetched copy has come: from now on it is kept like any other. */
     public void requested(Key key) {
         local.markRequested(key, retainedUntilMillis(clock.millis()));
+        ItemCopy copy = local.get(key);
+        if (copy != null) {
+            noteUse(key, copy.home(), copy.endMillis(), true);
+        }
     }
 
     /** How long a copy would be kept that was requested now. */

@@ -33,6 +33,27 @@ public interface RegionalCache extends AutoCloseable {
     void fill(ItemCopy copy, Bytes token);
 
     /**
+     * A use of an item by a client that reads from caches. It begins or renews a standing copy.
+     *
+     * @param isFar whether the item's home is in another region; otherwise a copy is fetched only after the item has left
+     */
+    record Use(Key key, boolean isFar, boolean isRead) {}
+
+    /** Notes a use, after the fills and invalidations that were made before. */
+    default void used(Use use) {}
+
+    /**
+     * Reads a key again whose copy this process cannot vouch for, or whose time to live has passed. The copy then bears the latest time at which the region
+     * knows it to have been current, and a standing copy has a new time to live.
+     *
+     * @param found must have a copy
+     * @param then called once, by any thread
+     */
+    default void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
+        then.accept(found);
+    }
+
+    /**
      * Drops what is below this state.
      *
      * @param closing whether also that state itself, since its home is about to change

@@ -11,7 +11,7 @@ import io.foreshard.core.store.Mutation.Put;
  * Which writes of one item may share a batch. A batch without an answer is repeated, and a home remembers only writes that had an effect:
  * one that had none is judged again, after the later ones of its batch. {@code SETNX k a}, {@code DEL k} would then leave k behind.
  */
-final class Repetition {
+public final class Repetition {
 
     /** Longer than a write may wait in its store: the end of its time to live is reckoned before. */
     private static final long LONG_MILLIS = 60_000;
@@ -19,7 +19,7 @@ final class Repetition {
     private Repetition() {}
 
     /** Whether a write that had no effect before another one of these has none after it either. */
-    static boolean isSafe(Mutation earlier, Mutation later) {
+    public static boolean isSafe(Mutation earlier, Mutation later) {
         if (earlier.kind() != later.kind()) {
             return false;
         }

@@ -7,6 +7,7 @@ import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -32,6 +34,7 @@ public final class Updates implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_PER_ROUND = 128;
     private static final int MAX_PENDING = 10_000;
+    private static final long MAX_PLAIN_BYTES = 64 << 10;
 
     private final ReadPath reads;
     private final WritePath writes;
@@ -65,21 +68,62 @@ public final class Updates implements AutoCloseable {
 
     /** @param work may run several times, and must have no effect but on the draft */
     public CompletableFuture<Done> update(Key key, Function<Draft, Reply> work) {
-        if (!places.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    HomeException.of(key, Routing.Reason.OVERLOADED, "too many scripts and transactions are waiting"));
+        return updateAll(key, List.of(work)).get(0);
+    }
+
+    /** Runs several updates in their order, in one round if they fit. */
+    public List<CompletableFuture<Done>> updateAll(Key key, List<Function<Draft, Reply>> works) {
+        if (!places.tryAcquire(works.size())) {
+            return Collections.nCopies(
+                    works.size(),
+                    CompletableFuture.failedFuture(HomeException.of(
+                            key, Routing.Reason.OVERLOADED, "too many scripts and transactions are waiting")));
         }
-        Pending update = new Pending(work, System.nanoTime(), new CompletableFuture<>());
-        var unused = update.result().whenComplete((done, failure) -> places.release());
+        List<Pending> updates = pending(works);
+        for (Pending update : updates) {
+            var unused = update.result().whenComplete((done, failure) -> places.release());
+        }
         boolean isFirst;
         synchronized (this) {
             isFirst = !waiting.containsKey(key);
-            waiting.computeIfAbsent(key, none -> new ArrayDeque<>()).add(update);
+            waiting.computeIfAbsent(key, none -> new ArrayDeque<>()).addAll(updates);
         }
         if (isFirst) {
             nextRound(key, List.of());
         }
-        return update.result();
+        return updates.stream().map(Pending::result).toList();
+    }
+
+    /**
+     * Gives plain commands a single round of their own, which waits for no script. They can also go to the home one by one, where no conflict stops them and
+     * a large value is not sent whole.
+     *
+     * @return their results, or none if nothing was done; fails if that is unknown
+     */
+    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(Key key, List<Function<Draft, Reply>> works) {
+        List<Pending> round = pending(works);
+        List<CompletableFuture<Done>> results =
+                round.stream().map(Pending::result).toList();
+        return reads.read(List.of(key), true)
+                .get(0)
+                .thenCompose(read -> read.copy().size() > MAX_PLAIN_BYTES
+                        ? CompletableFuture.completedFuture(null)
+                        : run(round, read))
+                .handle((ended, failure) -> {
+                    if (failure != null
+                            && !(failure.getCause() instanceof HomeException refused
+                                    && refused.reason() != Routing.Reason.UNKNOWN)) {
+                        throw new CompletionException(failure.getCause());
+                    }
+                    return results.stream().allMatch(CompletableFuture::isDone) ? results : List.of();
+                });
+    }
+
+    private static List<Pending> pending(List<Function<Draft, Reply>> works) {
+        long now = System.nanoTime();
+        return works.stream()
+                .map(work -> new Pending(work, now, new CompletableFuture<>()))
+                .toList();
     }
 
     /** Runs a script without a key on the same threads. A connection has only one of these at a time. */

@@ -57,6 +57,15 @@ public final class Watermarks {
         return row == null ? Watermark.NONE : row[now.streams().of(key.customer())];
     }
 
+    public Streams streams() {
+        return rows.streams();
+    }
+
+    /** Returns whether the clock of this process agrees with those of all partitions. */
+    public boolean clocksAgree() {
+        return rows.byPartition().values().stream().allMatch(row -> row[0].clocksAgree());
+    }
+
     /** A heartbeat arrived. */
     public void advance(PartitionId partition, int stream, long untilMillis) {
         Watermark[] row = rows.byPartition().get(partition);

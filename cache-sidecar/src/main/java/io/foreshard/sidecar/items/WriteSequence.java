@@ -69,10 +69,7 @@ public final class WriteSequence {
             behind = waiting.remove(key);
         }
         if (behind != null) {
-            HomeException notDone = HomeException.of(
-                    key,
-                    Routing.Reason.UNREACHABLE,
-                    "this was not done, since it is unknown whether the write before it was");
+            HomeException notDone = HomeException.behindUnknown(key);
             behind.forEach(step -> step.written().completeExceptionally(notDone));
         }
     }

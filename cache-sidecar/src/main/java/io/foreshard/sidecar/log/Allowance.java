@@ -3,7 +3,7 @@ package io.foreshard.sidecar.log;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A rate limit that lets the unused allowance of one second through in a burst. Thread-safe; never blocks. */
-final class Allowance {
+public final class Allowance {
 
     private static final long MILLIS = 1000;
 
@@ -14,13 +14,13 @@ final class Allowance {
 
     private final AtomicLong filledAtMillis = new AtomicLong(Long.MIN_VALUE);
 
-    Allowance(int perSecond) {
+    public Allowance(int perSecond) {
         this.perSecond = perSecond;
         this.left = new AtomicLong(perSecond * MILLIS);
     }
 
     /** @return how many of those wanted there are */
-    int take(int wanted, long nowMillis) {
+    public int take(int wanted, long nowMillis) {
         fill(nowMillis);
         long before = left.getAndUpdate(thousandths -> thousandths - MILLIS * granted(thousandths, wanted));
         return granted(before, wanted);

@@ -5,16 +5,20 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.store.PartitionStore;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Homes;
+import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Answers where an item would be prefetched from, and whether it may and need be. Thread-safe; nothing blocks. */
+/** Answers where an item would be prefetched from, and whether it may and need be. Thread-safe; only a listing blocks. */
 public final class PrefetchHomes {
 
     private final Topology topology;
@@ -23,7 +27,7 @@ public final class PrefetchHomes {
     private final Shadows shadows;
     private final Predicate<ItemId> allowed;
 
-    /** @param allowed whether policies and the control group allow to prefetch an item */
+    /** @param allowed whether policies, key rules and the control group allow to prefetch an item */
     public PrefetchHomes(Topology topology, HomeMap map, Homes homes, Shadows shadows, Predicate<ItemId> allowed) {
         this.topology = topology;
         this.map = map;
@@ -56,5 +60,23 @@ public final class PrefetchHomes {
     /** Returns whether a migration has already brought a copy into this region. */
     boolean hasShadow(Key key) {
         return shadows.of(key).isPresent();
+    }
+
+    boolean isDown(PartitionId home) {
+        return homes.isDown(home);
+    }
+
+    /** Reads an item at its home, past all caches. */
+    CompletableFuture<ItemCopy> read(Key key) {
+        return homes.read(List.of(key)).get(0);
+    }
+
+    /** Returns the names of a customer's first items in one partition, as far as they may be prefetched. Blocks for a round trip. */
+    List<String> itemsOf(String customerId, PartitionId home, int limit) {
+        return Objects.requireNonNull(homes.stores().get(home)).list(customerId, Optional.empty(), limit).stream()
+                .map(PartitionStore.Listed::item)
+                .filter(allowed)
+                .map(ItemId::itemId)
+                .toList();
     }
 }

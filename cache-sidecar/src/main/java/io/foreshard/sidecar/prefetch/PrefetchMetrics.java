@@ -12,12 +12,19 @@ final class PrefetchMetrics {
     final Counter hits;
     final Counter firstAccessHits;
     final Counter dropped;
+    final Counter standingHits;
+    final Counter fetchedBytes;
     volatile PrefetchLedger.Counts counts = new PrefetchLedger.Counts(0, 0, 0, 0, 0);
 
     PrefetchMetrics(MeterRegistry registry) {
         hits = counter(registry, "hits", "Reads answered by a prefetched copy");
         firstAccessHits = counter(registry, "first.access.hits", "The same for the first access of a run");
         dropped = counter(registry, "dropped.items", "Prefetches and outcomes dropped, since a queue was full");
+        fetchedBytes =
+                counter(registry, "fetched.bytes", "Bytes of values that prefetches have fetched from other regions");
+        standingHits = Counter.builder("foreshard.standing.hits")
+                .description("Reads answered by a standing copy that a plain cache would have dropped")
+                .register(registry);
         expose(registry, "fetched", "Items prefetched", known -> known.fetched());
         expose(registry, "useful", "Prefetched items that were requested in time", known -> known.useful());
         expose(registry, "wasted", "Prefetched items that were not requested", known -> known.wasted());

@@ -7,6 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -31,6 +32,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,11 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private static final int MAX_OUTCOMES = 20_000;
     private static final int MAX_MISSES_IN_WORK = 1_000;
 
+    /** A listing takes a connection from the clients' requests, and one that has waited comes too late. */
+    private static final int LISTINGS = 2;
+
+    private static final int MAX_WAITING_LISTINGS = 8;
+
     private final HintIntake intake;
     private final SharedRequestPrefetch onRequest;
     private final RunRegions runs;
@@ -63,6 +70,8 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private final PrefetchMetrics metrics;
     private final InstantSource clock;
     private final ScheduledExecutorService own = DaemonThreads.timer(1, DaemonThreads.named("prefetch"));
+    private final ExecutorService listings =
+            DaemonThreads.boundedPool("prefetch-listing", LISTINGS, MAX_WAITING_LISTINGS);
     private final PrefetchLedger<Key> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
     private final Map<PartitionId, Deque<Fetch>> waiting = new HashMap<>();
     private final Set<PartitionId> busy = new HashSet<>();
@@ -155,6 +164,12 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         });
     }
 
+    @Override
+    public void spared(ItemCopy copy) {
+        metrics.standingHits.increment();
+        missed(List.of(copy.key()));
+    }
+
     private void onMiss(Runnable work) {
         if (missesInWork.incrementAndGet() <= MAX_MISSES_IN_WORK) {
             onOwnThread(() -> {
@@ -179,10 +194,32 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             List<RequestPrefetch.Candidate> candidates = all.stream()
                     .filter(candidate -> !next.containsKey(candidate.item()))
                     .toList();
-            if (!candidates.isEmpty() && homes.allows(item)) {
-                ifFar(item, home -> consider(candidates, now));
+            if (homes.allows(item)) {
+                ifFar(item, home -> {
+                    consider(candidates, now);
+                    list(item, home.partition());
+                });
             }
         });
+    }
+
+    /** Asks the home for the items of a customer who has just arrived, while the first request is still on its way there. */
+    private void list(ItemId used, PartitionId home) {
+        if (homes.isDown(home) || !onRequest.beginListing(used, home)) {
+            return;
+        }
+        try {
+            listings.execute(() -> {
+                try {
+                    List<String> names = homes.itemsOf(used.customerId(), home, RequestPrefetch.LISTED_ITEMS);
+                    onOwnThread(() -> consider(onRequest.listed(used, names), clock.millis()));
+                } catch (StoreException e) {
+                    LOG.debug("partition '{}' did not list a customer's items: {}", home, e.getMessage());
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            metrics.dropped.increment();
+        }
     }
 
     /** Continues on its own thread if the item's home is in another region. One that cannot be located now is given up. */
@@ -327,6 +364,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             }
             ledger.fetch(key);
             long bytes = result.join().copy().size();
+            metrics.fetchedBytes.increment((double) bytes);
             RequestPrefetch.Candidate candidate = batch.get(i).candidate();
             region.ifPresent(far -> onRequest.fetched(candidate, far, bytes));
         }
@@ -343,6 +381,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     @Override
     public void close() {
+        listings.shutdownNow();
         own.shutdownNow();
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.prefetch;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
@@ -39,5 +40,17 @@ public final class SharedRequestPrefetch {
 
     synchronized void fetched(RequestPrefetch.Candidate candidate, Region home, long bytes) {
         prefetch.fetched(candidate, home, bytes);
+    }
+
+    synchronized boolean afford(Region home, long bytes) {
+        return prefetch.afford(home, bytes, clock.millis());
+    }
+
+    synchronized boolean beginListing(ItemId item, PartitionId home) {
+        return prefetch.beginListing(item, home, clock.millis());
+    }
+
+    synchronized List<RequestPrefetch.Candidate> listed(ItemId item, List<String> names) {
+        return prefetch.listed(item, names, clock.millis());
     }
 }

@@ -4,27 +4,35 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.CacheConfiguration;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.access.Stamp;
+import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lane;
 import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Watermarks;
+import io.foreshard.sidecar.log.Allowance;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Uses the region's Redis as a cache. Each event loop reads over its own connection, and fills, invalidations and purges wait in bounded queues. Redis is
@@ -41,7 +49,7 @@ public final class RedisRegionalCache implements RegionalCache {
     private static final int MAX_PURGES = 100;
 
     /** The copies that wait to be written may take this many bytes. */
-    private static final long MAX_WAITING_BYTES = 64 << 20;
+    private static final long MAX_WAITING_BYTES = Math.min(64 << 20, HeapShare.FILLS.bytes());
 
     /** One command carries at most this many bytes of copies, so that Redis can take them within the timeout. */
     private static final long BYTES_PER_FILL = 1 << 20;
@@ -49,7 +57,13 @@ public final class RedisRegionalCache implements RegionalCache {
     private static final String KEYS_PER_PAGE = "1000";
     private static final long PURGE_AGAIN_MILLIS = 500;
 
+    /** Uses that bring no copy are noted at most this often per second, so that a flood of writes does not hold up the fills. */
+    private static final int MINOR_USES_PER_SECOND = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RedisRegionalCache.class);
+
     private final Entries entries;
+    private final Watermarks watermarks;
     private final InstantSource clock;
     private final RegionalRedis redis;
     private final List<RegionalReads> reads;
@@ -60,11 +74,15 @@ public final class RedisRegionalCache implements RegionalCache {
     private final Lane<Change> changes;
     private final Lane<Purge> purges;
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final Allowance minorUses = new Allowance(MINOR_USES_PER_SECOND);
+    private volatile @Nullable StandingIndex standing;
 
     sealed interface Change {
         record Filling(ItemCopy copy, Bytes token) implements Change {}
 
         record Invalidation(Key key, Stamp stamp, boolean closing) implements Change {}
+
+        record Usage(Use use) implements Change {}
     }
 
     private record Purge(List<String> globs, Predicate<Key> forbidden) {}
@@ -81,6 +99,7 @@ public final class RedisRegionalCache implements RegionalCache {
             ScheduledExecutorService timer,
             InstantSource clock) {
         this.entries = new Entries(watermarks::of);
+        this.watermarks = watermarks;
         this.clock = clock;
         this.timer = timer;
         this.redis = new RegionalRedis(cache, loops);
@@ -107,6 +126,43 @@ public final class RedisRegionalCache implements RegionalCache {
             RegionalReads other = reads.get(Math.floorMod(key.hashCode(), reads.size()));
             other.loop().execute(() -> other.read(key, then));
         }
+    }
+
+    /**
+     * Turns standing copies on.
+     *
+     * @param wanted whether policies, key rules and the control group allow one
+     */
+    public StandingIndex keepStanding(StandingRule rule, Predicate<ItemId> wanted) {
+        StandingIndex index = new StandingIndex(redis, rule, wanted, clock);
+        standing = index;
+        return index;
+    }
+
+    @Override
+    public void used(Use use) {
+        if (standing != null && ((use.isFar() && use.isRead()) || minorUses.take(1, clock.millis()) == 1)) {
+            boolean unused = change(new Change.Usage(use));
+        }
+    }
+
+    /** The caller is the event loop that has found the copy. */
+    @Override
+    public void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
+        StandingIndex index = standing;
+        RegionalReads own = readsOfThisThread.getIfExists();
+        if (index == null || own == null) {
+            then.accept(found);
+            return;
+        }
+        ItemCopy copy = Objects.requireNonNull(found.copy());
+        // The value comes again, and may be large.
+        Key key = copy.key();
+        Found withoutCopy = new Found(null, found.token());
+        var unused = own.connection()
+                .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
+                .handle((reply, failure) -> failure == null ? entries.decode(key, reply.get(0)) : withoutCopy)
+                .thenAccept(then);
     }
 
     @Override
@@ -157,6 +213,28 @@ public final class RedisRegionalCache implements RegionalCache {
             List<byte[]> unused = call(RegionalScript.INVALIDATE.command(invalidated, stamps));
         }
         inCommands(fillings).forEach(this::fillAll);
+        noteUses(all);
+    }
+
+    /** A failure does not count against the cache, which works without the index. The keeper meets the same cause, and reports it. */
+    private void noteUses(List<Change> all) {
+        StandingIndex index = standing;
+        if (index == null || !availability.isUp()) {
+            return;
+        }
+        List<Use> uses = all.stream()
+                .flatMap(change -> change instanceof Change.Usage usage ? Stream.of(usage.use()) : Stream.empty())
+                .distinct()
+                .filter(use -> index.wants(use.key()))
+                .toList();
+        try {
+            if (!uses.isEmpty()) {
+                index.use(uses);
+            }
+        } catch (IOException e) {
+            metrics.dropped.increment(uses.size());
+            LOG.debug("uses of items were not noted: {}", e.getMessage());
+        }
     }
 
     /** Splits fills where a command would become too large. */
@@ -247,7 +325,10 @@ public final class RedisRegionalCache implements RegionalCache {
                 return false;
             }
             List<byte[]> unlink = new ArrayList<>(RedisConnection.words("UNLINK"));
-            page.stream().skip(1).filter(name -> forbidden.test(item(name))).forEach(unlink::add);
+            page.stream()
+                    .skip(1)
+                    .filter(name -> forbidden.test(RegionalRedis.key(name)))
+                    .forEach(unlink::add);
             if (unlink.size() > 1) {
                 if (call(unlink).isEmpty()) {
                     return false;
@@ -257,10 +338,6 @@ public final class RedisRegionalCache implements RegionalCache {
             cursor = text(page.get(0));
         } while (!cursor.equals("0"));
         return true;
-    }
-
-    private static Key item(byte[] name) {
-        return new Key(Arrays.copyOfRange(name, RegionalRedis.PREFIX.length(), name.length));
     }
 
     /** Returns whether Redis answers. */

@@ -46,7 +46,7 @@ final class RegionalReads {
     /** One key on its way, and the callers that have asked for it since. */
     private static final class Read {
         private final Key key;
-        private final Consumer<Found> then;
+        private Consumer<Found> then;
         private @Nullable Read joined;
 
         Read(Key key, Consumer<Found> then) {
@@ -213,7 +213,10 @@ final class RegionalReads {
         }
         for (Read caller = read; caller != null; caller = caller.joined) {
             try {
-                caller.then.accept(found);
+                Consumer<Found> then = caller.then;
+                caller.then =
+                        again -> {}; // the caller holds the value, and must not stay reachable until the MGET ends
+                then.accept(found);
             } catch (RuntimeException e) {
                 LOG.error("a value of the region's Redis was not processed", e);
             }

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,12 @@ final class RegionalRedis implements AutoCloseable {
         return Bytes.wrap(PREFIX_BYTES).concat(Bytes.wrap(key.bytes())).array();
     }
 
-    /** The same as an argument, without an array for it. */
+    /** The reverse of {@link #name}. */
+    static Key key(byte[] name) {
+        return new Key(Arrays.copyOfRange(name, PREFIX_BYTES.length, name.length));
+    }
+
+    /** The name as an argument, without an array for it. */
     static void writeKey(ByteBuf out, Key key) {
         Reply.header(out, '$', PREFIX_BYTES.length + key.bytes().length);
         out.writeBytes(PREFIX_BYTES).writeBytes(key.bytes());

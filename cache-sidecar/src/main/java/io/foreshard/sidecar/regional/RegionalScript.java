@@ -8,30 +8,38 @@ import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What the region's Redis does in one atomic step, for many keys together. */
 enum RegionalScript {
     READ("read.lua"),
     FILL("fill.lua"),
-    INVALIDATE("invalidate.lua");
+    INVALIDATE("entries.lua", "invalidate.lua"),
+    STANDING("entries.lua", "standing.lua");
 
     private final String source;
     private final String digest;
 
-    RegionalScript(String file) {
+    RegionalScript(String... files) {
+        source = Arrays.stream(files).map(RegionalScript::read).collect(Collectors.joining());
+        try {
+            digest = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(source.getBytes(US_ASCII)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-1", e);
+        }
+    }
+
+    private static String read(String file) {
         try (InputStream script = RegionalScript.class.getResourceAsStream(file)) {
             if (script == null) {
                 throw new IllegalStateException("the class path lacks the script " + file);
             }
-            byte[] text = script.readAllBytes();
-            source = new String(text, US_ASCII);
-            digest = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text));
+            return new String(script.readAllBytes(), US_ASCII);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-1", e);
         }
     }
 

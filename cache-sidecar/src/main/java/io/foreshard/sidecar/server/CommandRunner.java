@@ -5,8 +5,10 @@ import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.CrowdedCustomers;
 import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
@@ -17,9 +19,11 @@ import io.foreshard.sidecar.items.Written;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Carries plans out, and logs every item accessed. Thread-safe; nothing blocks. */
@@ -60,19 +64,59 @@ public final class CommandRunner {
      * @param sequence of the connection
      */
     void run(Slot slot, WriteSequence sequence, Receiver receiver) {
-        if (slot.plan instanceof Plan.Read read) {
-            read(read, slot.strict, slot.startedNanos, receiver);
+        if (slot.abandoned) {
+            receiver.reply(Replies.failed(HomeException.behindUnknown(slot.keys.get(0))), null);
+        } else if (slot.plan instanceof Plan.Read read) {
+            read(read, slot, receiver);
         } else if (slot.plan instanceof Plan.Write write) {
-            write(write, sequence, slot.startedNanos, receiver);
+            write(write, sequence, slot, receiver);
         } else if (slot.plan instanceof Plan.Update update) {
-            answer(new LoggedItems(sequence, slot.startedNanos).update(update.key(), update.work()), receiver);
+            answer(new LoggedItems(sequence, slot).update(update.key(), update.work()), receiver);
         } else if (slot.plan instanceof Plan.Steps steps) {
-            answer(steps.run().apply(new LoggedItems(sequence, slot.startedNanos)), receiver);
+            answer(steps.run().apply(new LoggedItems(sequence, slot)), receiver);
         } else if (slot.plan instanceof Plan.Computation computation) {
             answer(updates.compute(computation.work()), receiver);
         } else if (slot.plan instanceof Plan.Inquiry inquiry) {
             answer(inquiry.answer().get(), receiver);
         }
+    }
+
+    /** Carries out a {@link KeyRun}. The result never fails. It has a reply for each command, or none if nothing was done and they have to run one by one. */
+    CompletableFuture<List<Reply>> run(List<Slot> run) {
+        return (run.get(0).plan instanceof Plan.Read ? readOnce(run) : updateOnce(run))
+                .exceptionally(failure -> Collections.nCopies(run.size(), Replies.failed(failure)));
+    }
+
+    private CompletableFuture<List<Reply>> readOnce(List<Slot> run) {
+        List<Lookup> found = reads.read(run.get(0).keys, run.get(0).strict);
+        return found.get(0).thenApply(served -> {
+            run.get(0).loadedBytes = loadedBytes(served);
+            return run.stream()
+                    .map(slot -> replyOf((Plan.Read) slot.plan, found, System.nanoTime() - slot.startedNanos))
+                    .toList();
+        });
+    }
+
+    private CompletableFuture<List<Reply>> updateOnce(List<Slot> run) {
+        Key key = run.get(0).keys.get(0);
+        List<Function<Draft, Reply>> works = run.stream()
+                .<Function<Draft, Reply>>map(slot -> slot.plan::runOn)
+                .toList();
+        boolean isPlain = run.stream().noneMatch(slot -> slot.plan instanceof Plan.Update);
+        return (isPlain
+                        ? updates.tryOnce(key, works)
+                        : CompletableFuture.completedFuture(updates.updateAll(key, works)))
+                .thenCompose(results -> {
+                    List<CompletableFuture<Reply>> replies = IntStream.range(0, results.size())
+                            .mapToObj(i -> results.get(i)
+                                    .thenApply(done -> logged(done, run.get(i)))
+                                    .exceptionally(Replies::failed))
+                            .toList();
+                    return all(replies)
+                            .thenApply(ended -> replies.stream()
+                                    .map(CompletableFuture::join)
+                                    .toList());
+                });
     }
 
     private static void answer(CompletableFuture<Reply> result, Receiver receiver) {
@@ -84,17 +128,17 @@ public final class CommandRunner {
     private final class LoggedItems implements Plan.Items {
 
         private final WriteSequence sequence;
-        private final long startedNanos;
+        private final Slot slot;
 
-        LoggedItems(WriteSequence sequence, long startedNanos) {
+        LoggedItems(WriteSequence sequence, Slot slot) {
             this.sequence = sequence;
-            this.startedNanos = startedNanos;
+            this.slot = slot;
         }
 
         @Override
         public CompletableFuture<ItemCopy> read(Key key) {
             return reads.read(List.of(key), true).get(0).thenApply(served -> {
-                log.read(served.copy(), served.tier(), System.nanoTime() - startedNanos);
+                log.read(served.copy(), served.tier(), System.nanoTime() - slot.startedNanos);
                 return served.copy();
             });
         }
@@ -104,27 +148,19 @@ public final class CommandRunner {
             return writes.write(List.of(new WritePath.Change(key, mutation)), sequence)
                     .get(0)
                     .thenApply(written -> {
-                        log(sizeOf(mutation), written, System.nanoTime() - startedNanos);
+                        log(sizeOf(mutation), written, slot);
                         return written;
                     });
         }
 
         @Override
         public CompletableFuture<Reply> update(Key key, Function<Draft, Reply> work) {
-            return updates.update(key, work).thenApply(done -> {
-                long nanos = System.nanoTime() - startedNanos;
-                Served read = done.read();
-                done.written()
-                        .ifPresentOrElse(
-                                written -> log(read.copy().size(), written, nanos),
-                                () -> log.read(read.copy(), read.tier(), nanos));
-                return done.reply();
-            });
+            return updates.update(key, work).thenApply(done -> logged(done, slot));
         }
     }
 
-    private void read(Plan.Read plan, boolean strict, long startedNanos, Receiver receiver) {
-        List<? extends CompletableFuture<Served>> results = reads.read(plan.keys(), strict);
+    private void read(Plan.Read plan, Slot slot, Receiver receiver) {
+        List<? extends CompletableFuture<Served>> results = reads.read(plan.keys(), slot.strict);
         var unused = all(results).whenComplete((done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
@@ -132,11 +168,28 @@ public final class CommandRunner {
             }
             Served first = results.get(0).join();
             if (results.size() == 1 && first.tier().isCache()) {
-                receiver.reply(plan.answer().of(List.of(first.copy()), clock.millis()), first);
+                Reply reply = plan.answer().of(List.of(first.copy()), clock.millis());
+                slot.loadedBytes = loadedBytes(first);
+                receiver.reply(reply, first);
             } else {
-                receiver.reply(replyOf(plan, results, System.nanoTime() - startedNanos), null);
+                Reply reply = replyOf(plan, results, System.nanoTime() - slot.startedNanos);
+                slot.loadedBytes = holdsValues(reply)
+                        ? results.stream()
+                                .mapToLong(result -> loadedBytes(result.join()))
+                                .sum()
+                        : 0;
+                receiver.reply(reply, null);
             }
         });
+    }
+
+    /** A copy of the local cache is counted there. */
+    private static long loadedBytes(Served served) {
+        return served.tier() == Tier.LOCAL_CACHE ? 0 : served.copy().size();
+    }
+
+    private static boolean holdsValues(Reply reply) {
+        return !(reply instanceof Reply.Amount || reply instanceof Reply.Simple || reply instanceof Reply.Failure);
     }
 
     private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<Served>> results, long nanos) {
@@ -148,21 +201,21 @@ public final class CommandRunner {
             copies.add(served.copy());
             bytes += served.copy().size();
         }
-        return copies.size() > 1 && bytes > maxReplyBytes
+        Reply reply = plan.answer().of(copies, clock.millis());
+        return copies.size() > 1 && bytes > maxReplyBytes && holdsValues(reply)
                 ? new Reply.Failure("ERR the reply has more than the " + maxReplyBytes
                         + " bytes of sidecar.limits.outputBuffer; request fewer keys per command")
-                : plan.answer().of(copies, clock.millis());
+                : reply;
     }
 
-    private void write(Plan.Write plan, WriteSequence sequence, long startedNanos, Receiver receiver) {
+    private void write(Plan.Write plan, WriteSequence sequence, Slot slot, Receiver receiver) {
         List<CompletableFuture<Written>> results = writes.write(plan.changes(), sequence);
         var unused = all(results).whenComplete((done, failure) -> {
-            long nanos = System.nanoTime() - startedNanos;
             List<Mutation.Reply> replies = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
                 if (!results.get(i).isCompletedExceptionally()) {
                     Written written = results.get(i).join();
-                    log(sizeOf(plan.changes().get(i).mutation()), written, nanos);
+                    log(sizeOf(plan.changes().get(i).mutation()), written, slot);
                     replies.add(written.reply());
                 }
             }
@@ -174,9 +227,21 @@ public final class CommandRunner {
         return mutation instanceof Mutation.Put put ? put.value().size() : 0;
     }
 
-    private void log(long bytes, Written written, long nanos) {
+    private Reply logged(Updates.Done done, Slot slot) {
+        Served read = done.read();
+        done.written()
+                .ifPresentOrElse(
+                        written -> log(read.copy().size(), written, slot),
+                        () -> log.read(read.copy(), read.tier(), System.nanoTime() - slot.startedNanos));
+        return done.reply();
+    }
+
+    private void log(long bytes, Written written, Slot slot) {
         Tier tier = writes.homes().tierOf(written.home().partition());
-        log.written(written, tier, bytes, nanos);
+        log.written(written, tier, bytes, System.nanoTime() - slot.startedNanos);
+        if (!slot.strict) {
+            reads.wrote(written);
+        }
         crowded.note(written);
     }
 

@@ -8,6 +8,7 @@ import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.WriteSequence;
+import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.ProtocolException;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestLimits;
@@ -38,10 +39,16 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final LimitedLog HTTP_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private static final LimitedLog TLS_WARNINGS = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private static final Reply TOO_MANY_UNFINISHED = new Reply.Failure(
-            "ERR too many large requests are arriving at the same time (8 times sidecar.limits.bulk, at least 64 MiB); try again");
+            "ERR too many large requests are arriving at the same time (4 to 8 times sidecar.limits.bulk); try again");
 
     /** What all connections of a server share. */
-    record Shared(RespServer.Services services, Unfinished unfinished, RequestLimits limits, int pipelineDepth) {}
+    record Shared(
+            RespServer.Services services,
+            Unfinished unfinished,
+            ByteBudget requests,
+            ByteBudget replies,
+            RequestLimits limits,
+            int pipelineDepth) {}
 
     private final RespServer.Services services;
     private final Shared shared;
@@ -69,7 +76,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.session = session;
         this.authenticated = session.user().isPresent();
         this.parser = new RequestParser(authenticated ? shared.limits() : RequestLimits.UNAUTHENTICATED);
-        this.pipeline = new Pipeline(shared.pipelineDepth());
+        this.pipeline = new Pipeline(shared.pipelineDepth(), shared.requests(), shared.replies());
         this.writes = services.runner().newSequence();
         this.outbox = new Outbox(channel, session, services.log(), services.slowLog(), services.clock());
     }
@@ -118,6 +125,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             }
             account();
         }
+        startReady(); // only now, so that commands which have arrived together can share round trips
         readOn();
     }
 
@@ -194,7 +202,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             }
         } else {
             pipeline.add(slot);
-            startReady();
+            if (slot.reply != null) {
+                settle();
+            }
         }
     }
 
@@ -205,8 +215,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
         starting = true;
         try {
-            for (Slot next = pipeline.pollReady(); next != null; next = pipeline.pollReady()) {
-                carryOut(next);
+            for (List<Slot> run = pipeline.pollReady(); !run.isEmpty(); run = pipeline.pollReady()) {
+                if (run.size() == 1) {
+                    carryOut(run.get(0));
+                } else {
+                    carryOut(run);
+                }
             }
         } finally {
             starting = false;
@@ -223,12 +237,36 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Replies that come in the same turn of the event loop are written together. */
+    private void carryOut(List<Slot> run) {
+        var unused = services.runner()
+                .run(run)
+                .thenAcceptAsync(
+                        replies -> {
+                            if (replies.isEmpty()) {
+                                pipeline.separate(run);
+                                startReady();
+                            }
+                            for (int i = 0; i < replies.size(); i++) {
+                                // The reads of a run share one value, which is counted for the first of them.
+                                complete(
+                                        run.get(i),
+                                        run.get(0).isTooLarge ? Pipeline.OUT_OF_MEMORY : replies.get(i),
+                                        null);
+                            }
+                        },
+                        channel.eventLoop());
+    }
+
     private void complete(Slot slot, Reply reply, @Nullable Served hit) {
         slot.reply = reply;
         slot.hit = hit;
         pipeline.completed(slot);
         startReady();
+        settle();
+    }
+
+    /** Replies that come in the same turn of the event loop are written together. */
+    private void settle() {
         if (!settling) {
             settling = true;
             channel.eventLoop().execute(() -> {
@@ -329,6 +367,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             in.release();
             in = null;
         }
+        pipeline.close();
         outbox.release();
     }
 

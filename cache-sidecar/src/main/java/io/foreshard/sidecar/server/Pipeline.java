@@ -2,18 +2,21 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of one connection that are in work, in the order of their replies. A pipelined connection sees what it would see one command at a time, but
- * commands on different keys run in parallel. Of those on the same key a read waits for the one before it, and so do scripts and transactions, and a write waits for all of those; writes are started in their
- * order without waiting, since {@link io.foreshard.sidecar.items.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
+ * commands on different keys run in parallel. Those on the same key wait for each other, with two exceptions: consecutive ones may start together as a {@link KeyRun},
+ * and similar writes start in their order without waiting, since {@link io.foreshard.sidecar.items.WriteSequence} keeps it. A command without keys waits for all before it and delays all after
  * it. Belongs to the event loop.
  */
 final class Pipeline {
@@ -24,6 +27,8 @@ final class Pipeline {
     /** Changes in work, and one command: others use the same homes. */
     private static final int MAX_CHANGES = 512;
 
+    static final Reply OUT_OF_MEMORY = new Reply.Failure("OVERLOADED " + ByteBudget.ADVICE);
+
     private final Deque<Slot> slots = new ArrayDeque<>();
     private final Deque<Slot> ready = new ArrayDeque<>();
 
@@ -31,11 +36,21 @@ final class Pipeline {
     private final Map<Key, Slot> latest = new HashMap<>();
 
     private final int maxDepth;
+    private final ByteBudget requests;
+    private final ByteBudget replies;
+    private boolean closed;
+
+    /** A request that no budget covers. Nothing more is read until it is answered. */
+    private @Nullable Slot refused;
+
     private int changes;
     private long writeBytes;
     private boolean exclusive;
 
-    Pipeline(int maxDepth) {
+    /** Both budgets are shared by all connections. */
+    Pipeline(int maxDepth, ByteBudget requests, ByteBudget replies) {
+        this.requests = requests;
+        this.replies = replies;
         this.maxDepth = maxDepth;
     }
 
@@ -44,7 +59,7 @@ final class Pipeline {
     }
 
     boolean isFull() {
-        return slots.size() >= maxDepth || changes >= MAX_CHANGES || writeBytes >= MAX_WRITE_BYTES;
+        return refused != null || slots.size() >= maxDepth || changes >= MAX_CHANGES || writeBytes >= MAX_WRITE_BYTES;
     }
 
     /** Whether a command with this plan may be added now; else nothing after it may be either. */
@@ -56,12 +71,19 @@ final class Pipeline {
         return !(plan instanceof Plan.Inquiry || plan instanceof Plan.Computation || plan instanceof Plan.Disconnect);
     }
 
-    /** It is started by {@link #pollReady}, or has its reply already. */
+    /** It is started by {@link #pollReady}, or has its reply afterwards. */
     void add(Slot slot) {
         slots.add(slot);
         if (slot.plan instanceof Plan.Answer) {
             return;
         }
+        long bytes = slot.plan instanceof Plan.Read ? 0 : ByteBudget.counted(bytesOf(slot));
+        if (!requests.take(bytes)) {
+            slot.reply = OUT_OF_MEMORY;
+            refused = slot;
+            return;
+        }
+        slot.chargedBytes = bytes;
         for (Key key : slot.keys) {
             queue(slot, key);
         }
@@ -81,10 +103,15 @@ final class Pipeline {
         if (before == null || before == slot) {
             return;
         }
-        if (!(slot.plan instanceof Plan.Write && before.plan instanceof Plan.Write)) {
+        if (KeyRun.admits(before) && KeyRun.admits(slot)) {
+            before.next = slot;
+        }
+        if (!KeyRun.travelTogether(before, slot)) {
             before.afterEnd = with(before.afterEnd, slot);
-        } else if (!before.started) {
+        } else if (!before.started || before.shared) {
             before.afterStart = with(before.afterStart, slot);
+        } else {
+            slot.overlaps = true;
         }
     }
 
@@ -108,27 +135,48 @@ final class Pipeline {
         return bytes;
     }
 
-    /** The next command to start, or null. */
-    @Nullable
-    Slot pollReady() {
-        Slot next = ready.poll();
-        if (next != null) {
-            next.started = true;
-            release(next.afterStart);
+    /** Returns the next commands to start together, or none. */
+    List<Slot> pollReady() {
+        Slot first = ready.poll();
+        if (first == null) {
+            return List.of();
         }
-        return next;
+        List<Slot> run = KeyRun.from(first);
+        for (Slot slot : run) {
+            slot.started = true;
+            slot.shared = run.size() > 1;
+        }
+        if (!first.shared) {
+            for (Slot write : first.afterStart) {
+                write.overlaps = true;
+                write.abandoned |= first.abandoned;
+            }
+            release(first.afterStart);
+        }
+        return run;
+    }
+
+    /** Takes back a run of which nothing was done. Its commands then start one by one. */
+    void separate(List<Slot> run) {
+        for (Slot slot : run) {
+            slot.started = false;
+            slot.shared = false;
+            slot.startsAlone = true;
+        }
+        ready.add(run.get(0));
     }
 
     private void release(List<Slot> blocked) {
         for (Slot slot : blocked) {
-            if (--slot.blockers == 0) {
+            if (--slot.blockers == 0 && !slot.started) {
                 ready.add(slot);
             }
         }
     }
 
-    /** The slot has its reply. */
+    /** The slot has its reply. Those of a run are completed in their order. */
     void completed(Slot slot) {
+        chargeReply(slot);
         slot.keys.forEach(key -> latest.remove(key, slot));
         if (!hasKeys(slot.plan)) {
             exclusive = false;
@@ -136,13 +184,48 @@ final class Pipeline {
             changes -= slot.keys.size();
             writeBytes -= bytesOf(slot);
         }
+        if (slot.isInDoubt()) {
+            Stream.concat(slot.afterStart.stream(), slot.afterEnd.stream())
+                    .filter(later -> later.plan instanceof Plan.Write && !later.started)
+                    .forEach(write -> write.abandoned = true);
+        }
+        if (slot.shared) {
+            release(slot.afterStart);
+        }
         release(slot.afterEnd);
+    }
+
+    private void chargeReply(Slot slot) {
+        requests.giveBack(slot.chargedBytes);
+        slot.chargedBytes = closed ? 0 : ByteBudget.counted(slot.loadedBytes);
+        if (closed || !replies.take(slot.chargedBytes)) {
+            slot.chargedBytes = 0;
+            slot.isTooLarge = slot.loadedBytes > 0;
+        }
+        if (slot.isTooLarge) {
+            slot.reply = OUT_OF_MEMORY;
+            slot.hit = null;
+        }
+    }
+
+    /** The client has gone, and takes no more replies. Commands that are in work still end. */
+    void close() {
+        closed = true;
+        slots.stream().filter(slot -> slot.reply != null).forEach(slot -> replies.giveBack(slot.chargedBytes));
+        slots.clear();
     }
 
     /** The next slot whose reply is due, or null. */
     @Nullable
     Slot pollDone() {
         Slot head = slots.peek();
-        return head != null && head.reply != null ? slots.poll() : null;
+        if (head == null || head.reply == null) {
+            return null;
+        }
+        replies.giveBack(head.chargedBytes);
+        if (head == refused) {
+            refused = null;
+        }
+        return slots.poll();
     }
 }

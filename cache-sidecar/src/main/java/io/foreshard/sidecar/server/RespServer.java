@@ -9,6 +9,8 @@ import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.command.Users;
 import io.foreshard.sidecar.items.ReadPath;
+import io.foreshard.sidecar.memory.ByteBudget;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -73,7 +75,9 @@ public final class RespServer implements AutoCloseable {
         this.users = services.users();
         this.shared = new ConnectionHandler.Shared(
                 services,
-                new Unfinished(Math.max(MIN_BYTES_IN_PART, limits.bulkBytes() * BULKS_IN_PART)),
+                new Unfinished(bytesInPart(limits)),
+                new ByteBudget(HeapShare.WRITES.bytes()),
+                new ByteBudget(HeapShare.REPLIES.bytes()),
                 new RequestLimits(
                         LINE_BYTES,
                         limits.arrayLength(),
@@ -189,5 +193,11 @@ public final class RespServer implements AutoCloseable {
     public void close() {
         listening.close().awaitUninterruptibly();
         connections.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
+    }
+
+    /** However small the heap is, one request of the largest size can arrive. */
+    private static long bytesInPart(SidecarSettings.RespLimits limits) {
+        long wanted = Math.max(MIN_BYTES_IN_PART, limits.bulkBytes() * BULKS_IN_PART);
+        return Math.min(wanted, Math.max(HeapShare.ARRIVING.bytes(), limits.bulkBytes() * BULKS_IN_PART / 2));
     }
 }

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Session;
+import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.resp.Reply;
@@ -32,6 +33,31 @@ final class Slot {
 
     boolean started;
 
+    /** The next command on its key, if both may share a {@link KeyRun}. */
+    @Nullable
+    Slot next;
+
+    /** Whether it has started as a part of such a run. */
+    boolean shared;
+
+    /** Whether its run has met a conflict, so that it goes to the home by itself. */
+    boolean startsAlone;
+
+    /** Whether it is a write that starts while the write before it is under way. */
+    boolean overlaps;
+
+    /** Whether it is a write that must not be done, because the write before it may still take effect. */
+    boolean abandoned;
+
+    /** The bytes that it has taken from a budget: for its request until it is done, and then for its reply. */
+    long chargedBytes;
+
+    /** The bytes of the values that were loaded for a read. The thread that delivers the reply sets them. */
+    long loadedBytes;
+
+    /** Whether its reply was dropped, because the budget had no room for it. */
+    boolean isTooLarge;
+
     /** Those that wait until this one has started; most have none. */
     List<Slot> afterStart = List.of();
 
@@ -54,5 +80,10 @@ final class Slot {
         this.protocol = session.protocol();
         this.strict = session.isStrict();
         this.startedNanos = startedNanos;
+    }
+
+    /** Returns whether this command or one before it may still take effect, although it has been answered. */
+    boolean isInDoubt() {
+        return reply instanceof Reply.Failure failure && HomeException.blocksLaterWrites(failure.text());
     }
 }

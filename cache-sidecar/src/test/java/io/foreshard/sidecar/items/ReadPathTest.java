@@ -180,7 +180,7 @@ class ReadPathTest {
         return (PartitionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, arguments) -> {
                     Object answer = method.invoke(store, arguments);
-                    if (method.getName().equals("read") && first.getAndSet(false)) {
+                    if (method.getName().equals("readUpTo") && first.getAndSet(false)) {
                         arrives.await();
                     }
                     return answer;

@@ -69,7 +69,7 @@ class DockerScriptsTest {
                         StandardCopyOption.COPY_ATTRIBUTES)
                 .toString();
         Files.copy(Repository.ROOT.resolve("distribution/src/main/lib/launch.sh"), lib.resolve("launch.sh"));
-        String java = "java -Dfrom=environment -cp " + lib.getParent() + "/conf:" + lib + "/* ";
+        String java = "java -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent() + "/conf:" + lib + "/* ";
         assertEquals(
                 new Outcome(0, java + "io.foreshard.executor.MigrationExecutor --id one\n"),
                 run(entryPoint, "io.foreshard.executor.MigrationExecutor", "--id", "one"));

@@ -2,6 +2,7 @@ package io.foreshard.configuration;
 
 import io.foreshard.core.Setting;
 import io.foreshard.core.keys.KeyRule;
+import io.foreshard.core.prefetch.StandingRule;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,7 @@ public record SidecarSettings(
 
         RespLimits limits,
         SlowLog slowLog,
+        StandingRule standingCopies,
 
         @Setting(
                 key = "localCache",
@@ -59,7 +61,10 @@ public record SidecarSettings(
                 text = "Size of the cache in the sidecar's own memory; 0B turns it off")
         long localCacheBytes,
 
-        @Setting(value = "10m", range = "1s..7d", text = "How long an entry stays in the region's cache")
+        @Setting(
+                value = "10m",
+                range = "1s..7d",
+                text = "How long a copy stays in the caches, unless it is a standing copy")
         Duration cacheTimeToLive,
 
         @Setting(value = "5s", range = "50ms..1h", text = "Maximum age of the data that a bounded read returns")
@@ -80,7 +85,10 @@ public record SidecarSettings(
                 text = "Access events sent to Kafka per second; beyond that, events are dropped and counted")
         int accessLogPerSecond,
 
-        @Setting(value = "500", range = "0..1000000", text = "Items prefetched per second; 0 turns prefetching off")
+        @Setting(
+                value = "500",
+                range = "0..1000000",
+                text = "Items prefetched or refreshed per second; 0 turns both off")
         int prefetchPerSecond)
         implements Serializable {
 

@@ -1,6 +1,8 @@
 package io.foreshard.benchmarks.prefetch;
 
+import com.google.common.collect.Maps;
 import io.foreshard.benchmarks.measure.BenchmarkCommand;
+import io.foreshard.benchmarks.prefetch.PrefetchReplay.Strategy;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.Topology;
@@ -8,6 +10,7 @@ import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.report.Report;
 import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.stack.report.ProgressLog;
+import io.foreshard.whatif.Access;
 import io.foreshard.whatif.AccessLog;
 import io.foreshard.whatif.RoundTrips;
 import io.foreshard.whatif.Tides;
@@ -18,6 +21,7 @@ import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "prefetch",
         description = {
-            "Replays a trace of accesses through the regions' caches, with the sidecars' prefetch logic and without.",
+            "Replays a trace of accesses through the regions' caches, with the sidecars' prefetching and standing copies, beside plain caches and copies in every region.",
             "Each item's home is the region of its first access, for good. A copy fetched at t arrives at t + round trip; "
                     + "a read before that joins the fetch and counts as remote and as late. Writes go to the "
                     + "home and immediately drop all copies of the item. Caches have no size limit. Fetches on hints "
@@ -68,6 +72,12 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
     @Option(names = "--item-bytes", description = "size of every value; default ${DEFAULT-VALUE}")
     private long itemBytes = 512;
 
+    @Option(
+            names = "--writes",
+            paramLabel = "PERCENT",
+            description = "makes this share of the accesses writes, at random, and the others reads")
+    private @Nullable Double writePercent;
+
     @Override
     protected void run(ProgressLog progress) throws IOException {
         ReplaySettings settings = settings();
@@ -78,24 +88,52 @@ public final class PrefetchBenchmark extends BenchmarkCommand {
             progress.log("%s", log.skipped());
         }
         Topology topology = RoundTrips.read(roundTrips, log.regions());
-        PrefetchReplay cached = new PrefetchReplay(topology, settings, false, (item, to, now) -> {});
-        PrefetchReplay ahead = new PrefetchReplay(topology, settings, true, (item, to, now) -> {});
-        for (PrefetchReplay replay : List.of(cached, ahead)) {
-            progress.log("%,d accesses %s prefetching", log.accesses().size(), replay == ahead ? "with" : "without");
-            log.accesses().forEach(replay::accept);
+        List<Access> accesses = withWrites(log.accesses());
+        Map<String, PrefetchReplay> replays = new LinkedHashMap<>();
+        PrefetchReplay.Fetches ignored = (item, to, now) -> {};
+        PrefetchReplay cached = new PrefetchReplay(topology, settings, Strategy.NOTHING, ignored);
+        PrefetchReplay ahead = new PrefetchReplay(topology, settings, Strategy.PREFETCH, ignored);
+        replays.put("ttl_cache", cached);
+        replays.put("prefetch", ahead);
+        replays.put(
+                "long_cache", new PrefetchReplay(topology, settings.keptAsLongAsStanding(), Strategy.NOTHING, ignored));
+        replays.put("standing", new PrefetchReplay(topology, settings, Strategy.STANDING, ignored));
+        replays.put("everywhere", new PrefetchReplay(topology, settings, Strategy.EVERYWHERE, ignored));
+        replays.forEach((name, replay) -> {
+            accesses.forEach(replay::accept);
             replay.end();
-        }
+            progress.log(
+                    "%-10s  %,d of %,d accesses wait; %,d values sent",
+                    name, replay.remote(), accesses.size(), replay.sent());
+        });
         Map<String, Object> report = report(log, cached, ahead);
+        report.put("remote", Maps.transformValues(replays, PrefetchReplay::remote));
+        report.put("sent", Maps.transformValues(replays, PrefetchReplay::sent));
         report.put("settings", settings.report());
         Report.writeJson(report, out);
         progress.log("left %.3f, wasted %.3f; written to %s", report.get("left"), report.get("wasted_share"), out);
+    }
+
+    private List<Access> withWrites(List<Access> accesses) {
+        Double percent = writePercent;
+        if (percent == null) {
+            return accesses;
+        }
+        if (!(percent >= 0 && percent <= 100)) {
+            throw new IllegalArgumentException("--writes " + percent + ": expected 0 to 100");
+        }
+        Random random = new Random(SEED);
+        return accesses.stream()
+                .map(one -> new Access(
+                        one.timestampMillis(), one.item(), one.region(), 100 * random.nextDouble() < percent))
+                .toList();
     }
 
     private static Map<String, Object> report(AccessLog log, PrefetchReplay cached, PrefetchReplay ahead) {
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("accesses", log.accesses().size());
         report.put("items", ahead.items());
-        report.put("remote", Map.of("ttl_cache", cached.remote(), "prefetch", ahead.remote()));
+
         report.put("left", cached.remote() > 0 ? (double) ahead.remote() / cached.remote() : 1);
         long fetched = ahead.sum(PrefetchLedger.Counts::fetched);
         long wasted = ahead.sum(PrefetchLedger.Counts::wasted);

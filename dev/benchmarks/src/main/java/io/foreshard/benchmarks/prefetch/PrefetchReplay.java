@@ -5,16 +5,19 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.RequestPrefetch;
+import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.whatif.Access;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trace through caches with a time to live that fetch ahead on requests as sidecars do: {@link RequestPrefetch} decides. What is
- * fetched at a request is there a round trip later. Not thread-safe.
+ * Replays a trace through the caches of all regions. {@link RequestPrefetch} and {@link StandingRule} decide as in a sidecar; the caches themselves are modelled.
+ * What is fetched is there a round trip later. Not thread-safe.
  */
 final class PrefetchReplay {
 
@@ -23,13 +26,29 @@ final class PrefetchReplay {
 
     private final Topology topology;
     private final ReplaySettings settings;
-    private final boolean ahead;
+    private final Strategy strategy;
     private final Fetches fetches;
+
     /** For good: the region of an item's first access. */
     private final Map<ItemId, Region> homes = new HashMap<>();
 
+    /** What a home would list of a customer. */
+    private final Map<Holder, NavigableSet<String>> names = new HashMap<>();
+
     private final Map<Region, Place> places = new HashMap<>();
     private long remote;
+    private long sent;
+
+    /** What the regions do beyond keeping what they have read. */
+    enum Strategy {
+        NOTHING,
+        /** They fetch the items that are used together. */
+        PREFETCH,
+        /** They also keep standing copies, as sidecars do. */
+        STANDING,
+        /** They hold every version of every item, without any delay. */
+        EVERYWHERE
+    }
 
     /** Hears of every fetch ahead. */
     @FunctionalInterface
@@ -37,25 +56,37 @@ final class PrefetchReplay {
         void fetched(ItemId item, Region to, long now);
     }
 
-    /** @param ahead whether anything is fetched ahead; else the caches only keep what was read */
-    PrefetchReplay(Topology topology, ReplaySettings settings, boolean ahead, Fetches fetches) {
+    private record Holder(String customerId, Region home) {}
+
+    PrefetchReplay(Topology topology, ReplaySettings settings, Strategy strategy, Fetches fetches) {
         this.topology = topology;
         this.settings = settings;
-        this.ahead = ahead;
+        this.strategy = strategy;
         this.fetches = fetches;
         topology.regions().forEach(region -> places.put(region, new Place(region)));
     }
 
     void accept(Access access) {
-        Region home = homes.computeIfAbsent(access.item(), unseen -> access.region());
+        ItemId item = access.item();
+        boolean isNew = !homes.containsKey(item);
+        Region home = homes.computeIfAbsent(item, unseen -> access.region());
+        namesAt(item, home).add(item.itemId());
         long now = access.timestampMillis();
-        boolean asksHome = true;
-        if (access.isWrite()) {
-            places.values().forEach(place -> place.written(access.item(), now));
+        boolean asksHome = access.isWrite();
+        Place place = places.computeIfAbsent(access.region(), Place::new);
+        if (strategy == Strategy.EVERYWHERE) {
+            sent += isNew || access.isWrite() ? places.size() - 1 : 0;
+        } else if (access.isWrite()) {
+            place.use(item, home, now, false);
+            places.values().forEach(each -> each.written(item, home, now));
         } else {
-            asksHome = places.computeIfAbsent(access.region(), Place::new).read(access.item(), home, now);
+            asksHome = place.read(item, home, now);
         }
         remote += asksHome && !home.equals(access.region()) ? 1 : 0;
+    }
+
+    private NavigableSet<String> namesAt(ItemId item, Region home) {
+        return names.computeIfAbsent(new Holder(item.customerId(), home), unseen -> new TreeSet<>());
     }
 
     /** Ends the replay: copies that were never read are wasted. */
@@ -66,6 +97,11 @@ final class PrefetchReplay {
     /** Accesses that took a round trip. */
     long remote() {
         return remote;
+    }
+
+    /** Values that homes have sent to other regions. */
+    long sent() {
+        return sent;
     }
 
     long items() {
@@ -82,11 +118,19 @@ final class PrefetchReplay {
     /** @param awaited whether it was fetched ahead and has not been asked for yet */
     private record Copy(long comesAt, long keptUntil, boolean awaited) {}
 
-    /** A region with its cache, which has no bound of bytes: copies come a round trip after they were asked for and are kept for their time to live. */
-    private final class Place {
+    /** An entry of a region's index of standing copies. */
+    private static final class Standing {
+        private long lastUse;
+        private int unreadRefreshes;
+        private long fetchedAt = Long.MIN_VALUE;
+        private long currentFrom = Long.MAX_VALUE;
+    }
 
+    /** A region with its cache, which has no bound of bytes. */
+    private final class Place {
         private final Region here;
         private final Map<ItemId, Copy> copies = new HashMap<>();
+        private final Map<ItemId, Standing> index = new HashMap<>();
         private final RequestPrefetch prefetch;
         private final PrefetchLedger<ItemId> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
         private long expiredAt;
@@ -100,10 +144,13 @@ final class PrefetchReplay {
         boolean read(ItemId item, Region home, long now) {
             expire(now);
             Copy copy = held(item, now);
-            boolean waits = copy == null || now < copy.comesAt();
+            boolean waits = copy == null ? !isStanding(item, now) : now < copy.comesAt();
             if (copy == null) {
-                copies.put(item, new Copy(now + roundTrip(home), settings.keptUntilMillis(item, now), false));
+                copies.put(
+                        item,
+                        new Copy(now + (waits ? roundTrip(home) : 0), settings.keptUntilMillis(item, now), false));
                 ledger.miss(item);
+                sent += waits && !home.equals(here) ? 1 : 0;
             } else if (!copy.awaited()) {
                 return waits;
             } else if (waits) {
@@ -114,13 +161,47 @@ final class PrefetchReplay {
                 copies.put(item, new Copy(copy.comesAt(), keptUntil, false));
                 ledger.access(item);
             }
-            if (ahead) {
-                List<RequestPrefetch.Candidate> next = prefetch.used(item, now);
-                if (!home.equals(here)) {
-                    next.forEach(candidate -> consider(candidate, now));
-                }
+            use(item, home, now, true);
+            if (strategy != Strategy.NOTHING) {
+                lookAhead(item, home, now);
             }
             return waits;
+        }
+
+        private void lookAhead(ItemId item, Region home, long now) {
+            List<RequestPrefetch.Candidate> next = prefetch.used(item, now);
+            if (home.equals(here)) {
+                return;
+            }
+            next.forEach(candidate -> consider(candidate, now, 0));
+            if (prefetch.beginListing(item, topology.partitionsIn(home).get(0), now)) {
+                List<String> listed = namesAt(item, home).stream()
+                        .limit(RequestPrefetch.LISTED_ITEMS)
+                        .toList();
+                prefetch.listed(item, listed, now).forEach(candidate -> consider(candidate, now, roundTrip(home)));
+            }
+        }
+
+        void use(ItemId item, Region home, long now, boolean isRead) {
+            if (strategy == Strategy.STANDING && !home.equals(here)) {
+                Standing standing = index.compute(
+                        item,
+                        (same, known) -> known != null && settings.standing().keeps(known.lastUse, now)
+                                ? known
+                                : new Standing());
+                standing.lastUse = now;
+                if (isRead) {
+                    standing.unreadRefreshes = 0;
+                    standing.currentFrom = now;
+                }
+            }
+        }
+
+        private boolean isStanding(ItemId item, long now) {
+            Standing standing = index.get(item);
+            return standing != null
+                    && now >= standing.currentFrom
+                    && settings.standing().keeps(standing.lastUse, now);
         }
 
         /** The copy that is here or on its way. */
@@ -129,25 +210,40 @@ final class PrefetchReplay {
             return copy != null && now < copy.keptUntil() ? copy : null;
         }
 
-        private void consider(RequestPrefetch.Candidate candidate, long now) {
+        private void consider(RequestPrefetch.Candidate candidate, long now, long delayMillis) {
             ItemId item = candidate.item();
             Region home = homes.getOrDefault(item, here);
             if (held(item, now) == null
+                    && !isStanding(item, now)
                     && prefetch.decide(candidate.trusted(ledger.trust(false)), home, now)
                             == RequestPrefetch.Verdict.FETCH) {
                 long keptUntil = settings.keptUntilMillis(item, now);
-                copies.put(item, new Copy(now + roundTrip(home), keptUntil, true));
+                copies.put(item, new Copy(now + delayMillis + roundTrip(home), keptUntil, true));
                 ledger.plan(item, keptUntil, candidate);
                 ledger.fetch(item);
                 prefetch.fetched(candidate, home, settings.itemBytes());
                 fetches.fetched(item, here, now);
+                sent++;
             }
         }
 
-        void written(ItemId item, long now) {
+        /** A refresh is taken to begin as late as the merging of changes can make it, and brings all changes until then. */
+        void written(ItemId item, Region home, long now) {
             copies.remove(item);
             ledger.drop(item);
             prefetch.written(item, now);
+            Standing standing = index.get(item);
+            if (standing == null) {
+                return;
+            }
+            if (now >= standing.fetchedAt
+                    && settings.standing().fetchesAgain(standing.lastUse, standing.unreadRefreshes, now)
+                    && prefetch.afford(home, settings.itemBytes(), now)) {
+                standing.fetchedAt = now + StandingRule.MERGE_MILLIS;
+                standing.unreadRefreshes++;
+                sent++;
+            }
+            standing.currentFrom = now < standing.fetchedAt ? standing.fetchedAt + roundTrip(home) : Long.MAX_VALUE;
         }
 
         private long roundTrip(Region home) {

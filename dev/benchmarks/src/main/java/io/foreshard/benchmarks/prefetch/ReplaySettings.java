@@ -1,9 +1,12 @@
 package io.foreshard.benchmarks.prefetch;
 
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.StableHash;
 import io.foreshard.core.prefetch.FetchValue;
 import io.foreshard.core.prefetch.RequestPrefetch;
+import io.foreshard.core.prefetch.StandingRule;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,6 +23,8 @@ record ReplaySettings(Duration timeToLive, double jitter, int itemsPerSecond, lo
 
     private static final double FRACTIONS = 0x1p53;
     private static final int FRACTION_SHIFT = 11;
+    private static final StandingRule STANDING =
+            SettingRecords.defaults(SidecarSettings.class).standingCopies();
 
     ReplaySettings {
         if (timeToLive.toMillis() < 1 || timeToLive.toDays() > 365) {
@@ -28,6 +33,15 @@ record ReplaySettings(Duration timeToLive, double jitter, int itemsPerSecond, lo
         if (itemBytes < 1 || itemBytes > 1L << 30) {
             throw new IllegalArgumentException("--item-bytes " + itemBytes + ": expected 1 to 1,073,741,824");
         }
+    }
+
+    StandingRule standing() {
+        return STANDING;
+    }
+
+    /** Returns the settings of a plain cache that keeps its copies for as long as a standing copy lives. */
+    ReplaySettings keptAsLongAsStanding() {
+        return new ReplaySettings(STANDING.lifetime(), 0, itemsPerSecond, itemBytes);
     }
 
     /** Until when a copy is kept that was asked for now; the same in every replay. */

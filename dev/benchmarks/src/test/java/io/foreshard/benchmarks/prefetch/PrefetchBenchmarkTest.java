@@ -42,8 +42,8 @@ class PrefetchBenchmarkTest {
     }
 
     /**
-     * Both items live in x. In y the first visit teaches that they belong to one customer; on the second one b comes with a and is
-     * used; on the third one it comes again and is not; a read 50 ms after a's is too early for a round trip of 100.
+     * Both items live in x. In y b comes after the listing on the first visit, and with a on the second, and is used both
+     * times; on the third one it comes again and is not; a read 50 ms after a's is too early for a round trip of 100.
      */
     @Test
     void a_short_trace_gives_what_was_counted_by_hand() throws Exception {
@@ -60,13 +60,16 @@ class PrefetchBenchmarkTest {
         JsonNode report = new ObjectMapper().readTree(out.toFile());
         assertEquals(9, report.get("accesses").asLong());
         assertEquals(7, report.get("remote").get("ttl_cache").asLong());
-        assertEquals(6, report.get("remote").get("prefetch").asLong());
-        assertEquals(3, report.get("fetches").get("total").asLong());
-        assertEquals(1, report.get("fetches").get("useful").asLong());
+        assertEquals(5, report.get("remote").get("prefetch").asLong());
+        assertEquals(2, report.get("remote").get("long_cache").asLong());
+        assertEquals(1, report.get("remote").get("standing").asLong());
+        assertEquals(2, report.get("sent").get("standing").asLong());
+        assertEquals(4, report.get("fetches").get("total").asLong());
+        assertEquals(2, report.get("fetches").get("useful").asLong());
         assertEquals(1, report.get("fetches").get("wasted").asLong());
         assertEquals(1, report.get("fetches").get("late").asLong());
-        assertEquals(6.0 / 7, report.get("left").asDouble(), 1e-12);
-        assertEquals(1.0 / 3, report.get("wasted_share").asDouble(), 1e-12);
+        assertEquals(5.0 / 7, report.get("left").asDouble(), 1e-12);
+        assertEquals(1.0 / 4, report.get("wasted_share").asDouble(), 1e-12);
     }
 
     @Test
@@ -98,7 +101,7 @@ class PrefetchBenchmarkTest {
         PrefetchReplay replay = new PrefetchReplay(
                 topology,
                 new ReplaySettings(Duration.ofMinutes(10), 0.2, 500, 512),
-                true,
+                PrefetchReplay.Strategy.PREFETCH,
                 (item, to, at) -> fetches.append(at).append(item).append(to).append('\n'));
         AccessLog.read(trace, line -> {}).accesses().forEach(replay::accept);
         return fetches.toString();

@@ -68,6 +68,12 @@ public record KeyRules(List<KeyRule> rules) {
                 match.map(found -> found.rule().isLocal()).orElse(spelled.isPresent()));
     }
 
+    /** Returns whether a cache may ever answer for a stored item. */
+    public boolean isCacheable(ItemId item) {
+        ClientKey key = ClientKey.of(item);
+        return !map(key.database(), key.name().array()).strict();
+    }
+
     /** The first rule that matches the key. */
     public Optional<KeyRule> ruleOf(byte[] key) {
         return firstMatch(key).map(Match::rule);

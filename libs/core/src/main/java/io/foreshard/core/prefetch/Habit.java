@@ -1,9 +1,11 @@
 package io.foreshard.core.prefetch;
 
-import java.util.ArrayList;
+import io.foreshard.core.PartitionId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which of a customer's items are used together in one region: for each pair (a, b) how often b was read while a copy of it
@@ -16,7 +18,7 @@ import java.util.List;
  *
  * <pre>p(b | a) = (f + 2 u) / (c + 2)</pre>
  *
- * where u is that share for all customers, 2/3 at first. Both counts are halved when c
+ * where u is that share for the same names among all customers ({@link NameHabits}). Both counts are halved when c
  * would pass {@value #MAX_CHANCES}: the memory is about twice as many uses.
  *
  * <p>At most {@value #ITEMS} items; beyond that, the least recently used or written one is evicted. Takes {@link #weight()} bytes,
@@ -51,11 +53,16 @@ final class Habit {
 
     private int hints;
     private int hintsThatCameTrue;
-    private final Outcomes usualPairs;
+    /** The partition that was last asked for the customer's items, and when. */
+    private @Nullable PartitionId listedFrom;
+
+    private long listedAt;
+
+    private final NameHabits usualPairs;
     private final Outcomes usualHints;
 
     /** Both are shared by all customers. */
-    Habit(Outcomes usualPairs, Outcomes usualHints) {
+    Habit(NameHabits usualPairs, Outcomes usualHints) {
         this.usualPairs = usualPairs;
         this.usualHints = usualHints;
     }
@@ -74,21 +81,54 @@ final class Habit {
             chances = new byte[ITEMS * ITEMS];
             followed = new byte[ITEMS * ITEMS];
         }
-        double usual = usualPairs.share();
         int used = slot(name, now);
         settle(used, now, hold);
-        List<Companion> companions = new ArrayList<>(count);
         waitsFor[used] = 0;
-        for (int other = 0; other < count; other++) {
-            if (other != used && !isHeld(other, now, hold)) {
-                companions.add(new Companion(names[other], probability(used, other, usual), sizes[other]));
-                chance(used, other);
-            }
-        }
         usedAt[used] = now;
         heldFrom[used] = now;
-        companions.sort(Comparator.comparingDouble(Companion::probability).reversed());
+        return companions(used, 0, now, hold);
+    }
+
+    /** Adds items that the customer has or is expected to have, as far as there is room, and returns the new ones as companions of one that was just used. */
+    List<Companion> add(String usedName, List<String> others, long now, long hold) {
+        int used = find(usedName);
+        if (used < 0 || usedAt[used] == NEVER) {
+            return List.of();
+        }
+        int known = count;
+        for (String other : others) {
+            if (count < ITEMS && find(other) < 0) {
+                int unused = slot(other, usedAt[used] - 1);
+            }
+        }
+        return companions(used, known, now, hold);
+    }
+
+    /** Gives each item from a slot on that is not held its chance to follow. */
+    private List<Companion> companions(int used, int fromSlot, long now, long hold) {
+        int[] others = IntStream.range(fromSlot, count)
+                .filter(other -> other != used && !isHeld(other, now, hold))
+                .toArray();
+        List<Companion> companions = IntStream.of(others)
+                .mapToObj(other -> new Companion(names[other], probability(used, other), sizes[other]))
+                .sorted(Comparator.comparingDouble(Companion::probability).reversed())
+                .toList();
+        IntStream.of(others).forEach(other -> chance(used, other));
         return companions;
+    }
+
+    /** Returns whether that partition may know of items that this habit lacks and has room for. */
+    boolean lacksListing(PartitionId home, long sinceMillis) {
+        return count < ITEMS && !(home.equals(listedFrom) && listedAt >= sinceMillis);
+    }
+
+    void listing(PartitionId home, long now) {
+        listedFrom = home;
+        listedAt = now;
+    }
+
+    int items() {
+        return count;
     }
 
     /** The item was written, here or elsewhere: no copy of before is held any more. */
@@ -152,9 +192,9 @@ final class Habit {
         return heldFrom[slot] != NEVER && now < heldFrom[slot] + hold;
     }
 
-    private double probability(int a, int b, double usual) {
+    private double probability(int a, int b) {
         int pair = a * ITEMS + b;
-        return Outcomes.share(followed[pair], chances[pair], usual);
+        return Outcomes.share(followed[pair], chances[pair], usualPairs.share(names[a], names[b]));
     }
 
     private void settle(int used, long now, long hold) {
@@ -165,7 +205,7 @@ final class Habit {
                 waitsFor[a] &= ~bit;
                 if (now < usedAt[a] + hold) {
                     followed[a * ITEMS + used]++;
-                    usualPairs.cameTrue();
+                    usualPairs.followed(names[a], names[used]);
                 }
             }
         }
@@ -178,7 +218,7 @@ final class Habit {
             followed[pair] = (byte) (followed[pair] / 2);
         }
         chances[pair]++;
-        usualPairs.chance();
+        usualPairs.chance(names[a], names[b]);
         waitsFor[a] |= 1 << b;
     }
 

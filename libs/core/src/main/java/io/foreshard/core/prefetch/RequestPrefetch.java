@@ -1,6 +1,7 @@
 package io.foreshard.core.prefetch;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import java.util.Iterator;
@@ -17,6 +18,12 @@ import java.util.function.Function;
  */
 public final class RequestPrefetch {
 
+    /** A home is asked for this many items of a customer. */
+    public static final int LISTED_ITEMS = Habit.ITEMS;
+
+    /** The change logs name a known customer's new items, so a listing is repeated only in case some were missed. */
+    private static final long LISTING_LIFE_MILLIS = 86_400_000;
+
     /** Reckoned with for an item whose size was never seen. */
     static final long UNSEEN_BYTES = 1024;
 
@@ -27,7 +34,7 @@ public final class RequestPrefetch {
     private final Topology topology;
     private final Settings settings;
     private final FetchBudget budget;
-    private final Outcomes usualPairs = new Outcomes(500);
+    private final NameHabits usualPairs = new NameHabits(new Outcomes(500));
     private final Outcomes usualHints = new Outcomes(20);
 
     /** By customer, the least recently seen one first. */
@@ -46,6 +53,11 @@ public final class RequestPrefetch {
 
         private static final double BYTES_PER_ITEM = 16 * 1024;
         private static final long HABIT_BYTES = 48L << 20;
+
+        /** Returns these settings with at most so much memory for what is learned. */
+        public Settings within(long maxHabitBytes) {
+            return new Settings(holdMillis, value, itemsPerSecond, bytesPerSecond, Math.min(habitBytes, maxHabitBytes));
+        }
 
         /** As a sidecar has them: 16 KiB per second for each item per second, 48 MiB to remember. */
         public static Settings of(long holdMillis, double itemsPerSecond) {
@@ -89,16 +101,49 @@ public final class RequestPrefetch {
 
     /** The item was asked for and no copy kept from an earlier request could answer. What may come next, the likeliest first. */
     public List<Candidate> used(ItemId item, long now) {
-        String customer = item.customerId();
-        return withHabit(
-                customer,
-                habit -> habit.used(item.itemId(), now, settings.holdMillis()).stream()
-                        .map(next -> new Candidate(
-                                new ItemId(customer, next.name()),
-                                next.probability(),
-                                next.bytes() == 0 ? UNSEEN_BYTES : next.bytes(),
-                                false))
-                        .toList());
+        return candidates(item, withHabit(item.customerId(), habit -> {
+            boolean isNew = habit.items() == 0;
+            List<Habit.Companion> known = habit.used(item.itemId(), now, settings.holdMillis());
+            return isNew
+                    ? habit.add(item.itemId(), usualPairs.provenFollowers(item.itemId()), now, settings.holdMillis())
+                    : known;
+        }));
+    }
+
+    /** Returns whether to ask the distant home of an item that was just used for its customer's other items. That is paid from the budget. */
+    public boolean beginListing(ItemId item, PartitionId home, long now) {
+        Habit habit = habits.get(item.customerId());
+        if (habit == null || !habit.lacksListing(home, now - LISTING_LIFE_MILLIS)) {
+            return false;
+        }
+        if (habit.items() == 1 && !usualPairs.isWorthListing(item.itemId())) {
+            return false;
+        }
+        boolean begins = topology.regionOf(home)
+                .filter(far -> afford(far, UNSEEN_BYTES, now))
+                .isPresent();
+        if (begins) {
+            habit.listing(home, now);
+        }
+        return begins;
+    }
+
+    /** The home has named the customer's items. Returns those that were not known, as candidates to follow the item that was used. */
+    public List<Candidate> listed(ItemId item, List<String> names, long now) {
+        usualPairs.listed(item.itemId(), names.stream().allMatch(item.itemId()::equals));
+        return candidates(
+                item,
+                withHabit(item.customerId(), habit -> habit.add(item.itemId(), names, now, settings.holdMillis())));
+    }
+
+    private static List<Candidate> candidates(ItemId used, List<Habit.Companion> companions) {
+        return companions.stream()
+                .map(next -> new Candidate(
+                        new ItemId(used.customerId(), next.name()),
+                        next.probability(),
+                        next.bytes() == 0 ? UNSEEN_BYTES : next.bytes(),
+                        false))
+                .toList();
     }
 
     /**
@@ -112,8 +157,11 @@ public final class RequestPrefetch {
         return new Candidate(item, Math.min(probability, cameTrue), UNSEEN_BYTES, true);
     }
 
-    /** The item was written, here or elsewhere. */
+    /** The item was written, here or elsewhere. Only customers who have been here are remembered, since the writes of the whole world pass by. */
     public void written(ItemId item, long now) {
+        if (!habits.containsKey(item.customerId())) {
+            return;
+        }
         var unused = withHabit(item.customerId(), habit -> {
             habit.written(item.itemId(), now);
             return item;
@@ -130,6 +178,11 @@ public final class RequestPrefetch {
             return Verdict.NOT_WORTH_IT;
         }
         return budget.take(home, candidate.bytes(), now) ? Verdict.FETCH : Verdict.OVER_BUDGET;
+    }
+
+    /** Returns whether the budget has room for a fetch that is decided already, and pays for it if so. */
+    public boolean afford(Region home, long bytes, long now) {
+        return budget.take(home, bytes, now);
     }
 
     /** A candidate came and is of this size. */

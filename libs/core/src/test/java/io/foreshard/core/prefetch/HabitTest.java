@@ -57,6 +57,24 @@ class HabitTest {
             return false;
         }
 
+        /** The share of all earlier chances that were followed, this use included, beside 40 of 60 that are assumed. */
+        double usualShareAfter(Event use) {
+            int chances = 60;
+            int followed = 40;
+            past.add(use);
+            for (int i = 0; i < past.size() - 1; i++) {
+                Event event = past.get(i);
+                for (String b : List.of("item0", "item1", "item2", "item3")) {
+                    boolean chance =
+                            !event.write() && !event.item().equals(b) && isKnown(b, i) && !isHeld(b, event.at(), i);
+                    chances += chance ? 1 : 0;
+                    followed += chance && followed(i, b) ? 1 : 0;
+                }
+            }
+            past.remove(past.size() - 1);
+            return (double) followed / chances;
+        }
+
         double probability(String a, String b, double usual) {
             int chances = 0;
             int followed = 0;
@@ -66,7 +84,9 @@ class HabitTest {
                 chances += chance ? 1 : 0;
                 followed += chance && followed(i, b) ? 1 : 0;
             }
-            return (followed + 2 * usual) / (chances + 2);
+            // With a single customer, the counts by name are its own.
+            double byName = (followed + 2 * usual) / (chances + 2);
+            return (followed + 2 * byName) / (chances + 2);
         }
     }
 
@@ -76,7 +96,7 @@ class HabitTest {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             Outcomes usual = new Outcomes(60);
-            Habit habit = new Habit(usual, new Outcomes(60));
+            Habit habit = new Habit(new NameHabits(usual), new Outcomes(60));
             Recount recount = new Recount();
             long now = 0;
             for (int step = 0; step < 60; step++) {
@@ -88,12 +108,13 @@ class HabitTest {
                     recount.add(new Event(item, now, true));
                     continue;
                 }
+                double usualShare = recount.usualShareAfter(new Event(item, now, false));
                 Map<String, Double> expected = new TreeMap<>();
                 for (int other = 0; other < 4; other++) {
                     String name = "item" + other;
                     int end = recount.past.size();
                     if (!name.equals(item) && recount.isKnown(name, end) && !recount.isHeld(name, now, end)) {
-                        expected.put(name, recount.probability(item, name, usual.share()));
+                        expected.put(name, recount.probability(item, name, usualShare));
                     }
                 }
                 Map<String, Double> actual = new HashMap<>();
@@ -108,7 +129,7 @@ class HabitTest {
 
     @Test
     void the_likeliest_comes_first_and_no_more_items_are_remembered_than_there_is_room_for() {
-        Habit habit = new Habit(new Outcomes(60), new Outcomes(60));
+        Habit habit = new Habit(new NameHabits(new Outcomes(60)), new Outcomes(60));
         for (int i = 0; i < 40; i++) {
             habit.written("item" + i, i);
         }
@@ -128,7 +149,7 @@ class HabitTest {
     @Test
     void hints_are_trusted_as_far_as_earlier_ones_came_true() {
         Outcomes usual = new Outcomes(60);
-        Habit habit = new Habit(new Outcomes(60), usual);
+        Habit habit = new Habit(new NameHabits(new Outcomes(60)), usual);
         assertEquals(2 / 3.0, habit.hinted("a", 0, 100), 1e-12);
         habit.used("a", 50, HOLD);
         assertEquals((1 + 2 * 41 / 61.0) / 3, habit.hinted("a", 200, 300), 1e-12);
@@ -141,7 +162,7 @@ class HabitTest {
 
     @Test
     void old_habits_fade() {
-        Habit habit = new Habit(new Outcomes(60), new Outcomes(60));
+        Habit habit = new Habit(new NameHabits(new Outcomes(60)), new Outcomes(60));
         habit.written("b", 0);
         long now = 1_000;
         for (int i = 0; i < 200; i++, now += 1_000) {

@@ -89,4 +89,53 @@ class RequestPrefetchTest {
         assertTrue(prefetch.customers() > 100);
         assertFalse(prefetch.customers() > 5_000);
     }
+
+    @Test
+    void a_newcomer_is_expected_to_read_the_names_that_others_have_read() {
+        RequestPrefetch prefetch = prefetch(1000, 1_000_000, 1 << 20);
+        List<String> names = List.of("archive", "cart", "profile");
+        for (int i = 0; i < 30; i++) {
+            ItemId profile = new ItemId("customer" + i, "profile");
+            var unused = prefetch.used(profile, i);
+            unused = prefetch.listed(profile, names, i);
+            unused = prefetch.used(new ItemId("customer" + i, "cart"), i);
+        }
+
+        ItemId profile = new ItemId("newcomer", "profile");
+        List<Candidate> immediately = prefetch.used(profile, 100);
+        List<Candidate> afterListing = prefetch.listed(profile, names, 100);
+
+        assertEquals(
+                List.of(new ItemId("newcomer", "cart")),
+                immediately.stream().map(Candidate::item).toList());
+        assertEquals(Verdict.FETCH, prefetch.decide(immediately.get(0), FAR, 100));
+        assertEquals(new ItemId("newcomer", "archive"), afterListing.get(0).item());
+        assertEquals(Verdict.NOT_WORTH_IT, prefetch.decide(afterListing.get(0), FAR, 100));
+    }
+
+    @Test
+    void customers_of_one_key_take_no_memory_by_their_writes_and_few_listings_by_their_reads() {
+        RequestPrefetch prefetch = prefetch(1000, 1_000_000, 1 << 20);
+        PartitionId home = new PartitionId("far-1");
+        for (int i = 0; i < 1_000_000; i++) {
+            prefetch.written(new ItemId("visitor" + i, "session"), 0);
+        }
+        assertEquals(0, prefetch.customers());
+
+        int listings = 0;
+        for (int i = 0; i < 5_000; i++) {
+            ItemId session = new ItemId("visitor" + i, "session");
+            var unused = prefetch.used(session, 0);
+            if (prefetch.beginListing(session, home, 0)) {
+                listings++;
+                unused = prefetch.listed(session, List.of("session"), 0);
+            }
+        }
+        ItemId profile = new ItemId("newcomer", "profile");
+        var unused = prefetch.used(profile, 0);
+
+        assertTrue(listings < 500, listings + " listings");
+        assertTrue(prefetch.beginListing(profile, home, 0));
+        assertFalse(prefetch.beginListing(profile, home, 1), "once is enough");
+    }
 }

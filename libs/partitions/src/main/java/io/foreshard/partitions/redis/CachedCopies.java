@@ -7,6 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.store.StoreException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import redis.clients.jedis.RedisClient;
@@ -19,6 +20,26 @@ public final class CachedCopies {
 
     /** Sidecars put this before an item's key. */
     public static final String PREFIX = "fsc:";
+
+    /** A hash with how far the change logs have been applied to the cache. */
+    public static final String PROGRESS = PREFIX + "#progress";
+
+    private static final String INFO = PREFIX + "#info";
+
+    /**
+     * The keys of the index of standing copies. Three sorted sets hold the distant items by their last use, the region's own items likewise, and the changed
+     * items by the time of their next fetch. A hash holds each item's size and number of unread refreshes. No item has such a name, since it lacks a colon.
+     */
+    public static final List<String> INDEX =
+            List.of(PREFIX + "#far", PREFIX + "#near", PREFIX + "#due", INFO, PROGRESS);
+
+    private static final String REMOVE_FROM_INDEX = """
+            for _, key in ipairs(ARGV) do
+              local info = redis.call('HGET', KEYS[4], key)
+              for i = 1, 3 do redis.call('ZREM', KEYS[i], key) end
+              if redis.call('HDEL', KEYS[4], key) == 1 then redis.call('HINCRBY', KEYS[4], 'bytes', '-' .. string.match(info, '%d+')) end
+            end
+            """;
 
     /** A copy begins with its format and a {@code C}. Other entries mark a fill that is under way, and hold no data. */
     private static final String COPY = "1C";
@@ -66,6 +87,7 @@ public final class CachedCopies {
     public static long erase(CacheConfiguration cache, Region from, String customerId) {
         ScanParams ofCustomer = RedisErasure.matching(PREFIX + RedisErasure.literal(customerId) + ":*");
         try (RedisClient client = CacheCheck.connect(cache, from)) {
+            removeFromIndex(client, ofCustomer);
             long erased = 0;
             Set<String> keys = RedisErasure.scan(cursor -> client.scan(cursor, ofCustomer));
             for (List<String> page : Iterables.partition(keys, KEYS_PER_PAGE)) {
@@ -75,5 +97,20 @@ public final class CachedCopies {
         } catch (JedisException e) {
             throw CacheCheck.unusable(cache, from, e);
         }
+    }
+
+    private static void removeFromIndex(RedisClient client, ScanParams items) {
+        // A user whose rights suffice only for a cache without an index must still be able to erase.
+        if (RedisErasure.scan(cursor -> client.scan(cursor, RedisErasure.matching(INFO)))
+                .isEmpty()) {
+            return;
+        }
+        Set<String> names = RedisErasure.scan(cursor -> {
+            var page = client.hscan(INFO, cursor, items);
+            return new ScanResult<>(
+                    page.getCursor(),
+                    page.getResult().stream().map(Map.Entry::getKey).toList());
+        });
+        Iterables.partition(names, KEYS_PER_PAGE).forEach(page -> client.eval(REMOVE_FROM_INDEX, INDEX, page));
     }
 }

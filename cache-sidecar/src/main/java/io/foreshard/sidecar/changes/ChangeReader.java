@@ -1,0 +1,115 @@
+package io.foreshard.sidecar.changes;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.access.Stamp;
+import io.foreshard.schemas.ChangeKind;
+import io.foreshard.schemas.ItemChange;
+import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.codec.RecordCodec;
+import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.sidecar.items.Key;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Says what the records of {@code item-changes} mean for a cache: which copies are outdated, and until when the others are current. For one thread. */
+final class ChangeReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeReader.class);
+
+    private final RecordCodec<ItemChange> codec;
+    private final long clockSkewMillis;
+    private final InstantSource clock;
+
+    /** A cache that follows the change logs. A stream is a partition of the topic, and times are clock milliseconds. */
+    interface Follower {
+        /** @param closing whether the home is about to change, so that its log no longer covers the item */
+        void changed(PartitionId home, Key key, Stamp stamp, boolean closing);
+
+        /** Any change in this stream may have been missed until then. */
+        void followFrom(int stream, long millis);
+
+        /** The same holds for the changes of one partition. */
+        void followFrom(PartitionId partition, int stream, long millis);
+
+        /** All changes of the partition up to this time have been passed on. */
+        void advance(PartitionId partition, int stream, long untilMillis);
+
+        /** Stores what a heartbeat says about its sender, and returns what the one before it said. */
+        Optional<String> remember(String property, String value);
+
+        /** A publisher spreads its changes over more streams than are followed. */
+        void topicHasGrown();
+    }
+
+    ChangeReader(SchemaSource schemas, Duration clockSkew, InstantSource clock) {
+        this.codec = RecordCodec.of(ItemChange.class, schemas);
+        this.clockSkewMillis = clockSkew.toMillis();
+        this.clock = clock;
+    }
+
+    /** Returns the latest time that any process's clock may show now. */
+    long latestMillis() {
+        return clock.millis() + clockSkewMillis;
+    }
+
+    /** A record that cannot be understood may have been any change. */
+    void read(ConsumerRecord<byte[], byte[]> changed, int streams, Follower follower) {
+        try {
+            if (codec.tryDecode(changed.value()) instanceof Decoded.Value<ItemChange> decoded) {
+                apply(decoded.value(), changed.partition(), streams, follower);
+                return;
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.debug("an invalid name or id", e);
+        }
+        LOG.warn("record {} of topic '{}' cannot be read; treated as a gap", changed.offset(), changed.topic());
+        follower.followFrom(changed.partition(), latestMillis());
+    }
+
+    private void apply(ItemChange change, int stream, int streams, Follower follower) {
+        String customer = change.getCustomerId();
+        String item = change.getItemId();
+        if (change.getKind() == ChangeKind.HEARTBEAT) {
+            heartbeat(change, stream, streams, follower);
+        } else if (customer == null || item == null || change.getKind() == ChangeKind.UNKNOWN) {
+            follower.followFrom(stream, latestMillis());
+        } else {
+            follower.changed(
+                    new PartitionId(change.getPartition()),
+                    Key.of(new ItemId(customer, item)),
+                    new Stamp(change.getEpoch(), change.getVersion()),
+                    change.getKind() == ChangeKind.FREEZE);
+        }
+    }
+
+    /**
+     * Vouches only for what is spread as it is looked up here: otherwise a customer's changes are in another stream, which may be read later. For the same
+     * reason nothing from before a change of the spread is vouched for. Nor is anything from before another server, which may lack the latest changes of
+     * its predecessor. Some stores and publishers do not name their server.
+     */
+    private void heartbeat(ItemChange change, int stream, int streams, Follower follower) {
+        PartitionId partition = new PartitionId(change.getPartition());
+        String log = partition + "/" + stream;
+        String server = change.getServer();
+        int spread = change.getStreams() == 0 ? streams : change.getStreams();
+        boolean isSameServer = server.isEmpty()
+                || follower.remember("server/" + log, server)
+                        .map(server::equals)
+                        .orElse(true);
+        boolean isSameSpread = follower.remember("spread/" + log, Integer.toString(spread))
+                .equals(Optional.of(Integer.toString(spread)));
+        if (!isSameServer || !isSameSpread) {
+            follower.followFrom(partition, stream, latestMillis());
+        }
+        if (spread == streams) {
+            follower.advance(partition, stream, Math.min(change.getWatermark(), latestMillis()));
+        } else if (spread > streams) {
+            follower.topicHasGrown();
+        }
+    }
+}

@@ -1,0 +1,35 @@
+-- Functions on the entries of the cache, whose format Entries.java describes.
+
+-- Drops what is below a state; fills under way have to reach it. If the home is closing, that state itself goes as well.
+local function invalidate(key, stamp, closing, marker_millis)
+  local old = redis.call('GETRANGE', key, 0, 65)
+  if #old == 66 and string.sub(old, 1, 1) == '1' then
+    if closing and string.sub(old, 19, 34) <= string.sub(stamp, 1, 16) then
+      redis.call('DEL', key)
+    elseif not closing and string.sub(old, 19, 50) < stamp then
+      local marker = '1L' .. string.sub(old, 3, 18) .. stamp .. string.rep('0', 16)
+      if redis.pcall('SET', key, marker, 'PX', marker_millis).err then
+        redis.call('DEL', key) -- Redis is full
+      end
+    end
+  end
+end
+
+-- Returns the head of the copy under a key, or nil if there is no copy.
+local function head_of(key)
+  local head = redis.call('GETRANGE', key, 0, 82)
+  if #head < 83 or string.sub(head, 1, 2) ~= '1C' then
+    return nil
+  end
+  local kept_until, expiry = struct.unpack('>i8i8', head, 67)
+  return {
+    stamp = string.sub(head, 19, 50),
+    as_of = tonumber(string.sub(head, 51, 66), 16),
+    kept_until = kept_until,
+    expiry = expiry,
+  }
+end
+
+local function set_times(key, as_of, kept_until)
+  redis.call('SETRANGE', key, 50, string.format('%016x', as_of) .. struct.pack('>i8', kept_until))
+end

@@ -1,0 +1,173 @@
+-- The index of a region's standing copies. StandingIndex.java describes its keys and each operation.
+-- KEYS: the five keys of the index, then items. ARGV: the operation, the clock (ms), the lifetime (ms), the budget (bytes), then the operation's arguments.
+local FAR, NEAR, DUE, INFO, PROGRESS = unpack(KEYS, 1, 5)
+local items = {unpack(KEYS, 6)}
+local now, lifetime, budget = tonumber(ARGV[2]), tonumber(ARGV[3]), tonumber(ARGV[4])
+
+local TOTAL = 'bytes'
+local ENTRY_BYTES, NAMES_PER_ENTRY = 350, 4
+local MAX_REMOVALS = 1000
+
+local consumed = 4
+local function argument()
+  consumed = consumed + 1
+  return ARGV[consumed]
+end
+
+local function info_of(key)
+  local bytes, refreshes, not_before = string.match(redis.call('HGET', INFO, key) or '', '(%d+) (%d+) (%d+)')
+  return bytes and {bytes = tonumber(bytes), refreshes = tonumber(refreshes), not_before = tonumber(not_before)}
+end
+
+local function last_use(key)
+  return tonumber(redis.call('ZSCORE', FAR, key) or redis.call('ZSCORE', NEAR, key))
+end
+
+-- Removes an item from the index. Its copy stays for as long as any other would.
+local function forget(key)
+  local info, head = info_of(key), head_of(key)
+  if head then redis.call('PEXPIRE', key, math.min(head.kept_until - now, 1e12)) end
+  for _, set in ipairs({FAR, NEAR, DUE}) do redis.call('ZREM', set, key) end
+  if info then
+    redis.call('HDEL', INFO, key)
+    redis.call('HINCRBY', INFO, TOTAL, -info.bytes)
+  end
+end
+
+-- Writes an item's entry, and lets the copy of a distant item live as long as that. Returns whether there is a copy.
+local function keep(key, info, used_at, is_far)
+  local head = head_of(key)
+  local bytes = ENTRY_BYTES + NAMES_PER_ENTRY * #key
+  if head then
+    local ends = head.kept_until
+    if is_far then
+      -- Redis rounds an allocation up by as much as a quarter.
+      bytes = bytes + math.floor(1.25 * redis.call('STRLEN', key))
+      ends = math.max(ends, math.min(used_at + lifetime, head.expiry))
+    end
+    redis.call('PEXPIRE', key, math.min(ends - now, 1e12))
+  end
+  -- One large value must not displace all others.
+  if bytes > budget / 8 then
+    forget(key)
+    return true
+  end
+  redis.call('ZADD', is_far and FAR or NEAR, used_at, key)
+  redis.call('ZREM', is_far and NEAR or FAR, key)
+  redis.call('HSET', INFO, key, string.format('%d %d %d', bytes, info.refreshes, info.not_before))
+  redis.call('HINCRBY', INFO, TOTAL, bytes - info.bytes)
+  return head ~= nil
+end
+
+local function make_due(key, info)
+  redis.call('ZADD', DUE, math.min(math.max(now, info.not_before), tonumber(redis.call('ZSCORE', DUE, key)) or math.huge), key)
+end
+
+local function total_bytes()
+  return tonumber(redis.call('HGET', INFO, TOTAL)) or 0
+end
+
+-- Forgets what has not been used for a lifetime, and the least recently used items beyond the budget. Those that live in this region go first.
+local function trim()
+  for _, set in ipairs({NEAR, FAR}) do
+    local removals = 0
+    while removals < MAX_REMOVALS do
+      local oldest = redis.call('ZRANGE', set, 0, 0, 'WITHSCORES')
+      if not oldest[1] or (tonumber(oldest[2]) + lifetime > now and total_bytes() <= budget) then break end
+      forget(oldest[1])
+      removals = removals + 1
+    end
+  end
+  -- The index ends by itself if no sidecar maintains it any more.
+  for i = 1, 5 do redis.call('PEXPIRE', KEYS[i], lifetime) end
+end
+
+local operations = {}
+
+function operations.use()
+  for _, key in ipairs(items) do
+    local is_far, is_read = argument() == '1', argument() == '1'
+    local info = info_of(key) or {bytes = 0, refreshes = 0, not_before = 0}
+    if is_read then info.refreshes = 0 end
+    if not keep(key, info, now, is_far) and is_far then make_due(key, info) end
+  end
+  trim()
+  return 1
+end
+
+function operations.confirm()
+  local key, head = items[1], head_of(items[1])
+  local stamp, log, stream, streams, kept_until = argument(), argument(), argument(), argument(), tonumber(argument())
+  if head and head.stamp == stamp then
+    local known = redis.call('HMGET', PROGRESS, 'streams', 'since/' .. stream, 'since/' .. log, 'until/' .. log)
+    local since = math.max(tonumber(known[2]) or math.huge, tonumber(known[3]) or math.huge)
+    if known[1] == streams and known[4] and head.as_of >= since then
+      head.as_of = math.max(head.as_of, math.min(now, tonumber(known[4])))
+    end
+    local revives = head.kept_until <= now and kept_until > 0 and redis.call('ZSCORE', FAR, key)
+    set_times(key, head.as_of, revives and kept_until or head.kept_until)
+    if revives then
+      local info = info_of(key)
+      info.refreshes = 0
+      keep(key, info, now, true)
+    end
+  end
+  return redis.call('GET', key) or ''
+end
+
+function operations.follow()
+  local turn, marker_millis = argument(), argument()
+  if (redis.call('HGET', PROGRESS, 'turn') or '') ~= turn then return 0 end
+  for _, key in ipairs(items) do
+    local stamp, closing, is_far = argument(), argument() == '1', argument() == '1'
+    invalidate(key, stamp, closing, marker_millis)
+    local info = (is_far or closing) and info_of(key)
+    if info and not head_of(key) then make_due(key, info) end
+  end
+  -- The progress comes last and in one command, because Redis keeps the writes of a script that fails.
+  redis.call('HSET', PROGRESS, unpack(ARGV, consumed + 1))
+  return 1
+end
+
+function operations.take()
+  local limit, again_at = argument(), argument()
+  trim()
+  local reply = {total_bytes(), redis.call('ZCARD', FAR)}
+  for _, key in ipairs(redis.call('ZRANGEBYSCORE', DUE, '-inf', now, 'LIMIT', 0, limit)) do
+    local info = info_of(key)
+    if info then
+      redis.call('ZADD', DUE, again_at, key)
+      table.insert(reply, {key, info.bytes, info.refreshes, last_use(key)})
+    else
+      redis.call('ZREM', DUE, key)
+    end
+  end
+  return reply
+end
+
+function operations.settle()
+  local not_before = tonumber(argument())
+  for _, key in ipairs(items) do
+    local outcome, info = argument(), info_of(key)
+    if outcome == 'UNWANTED' then
+      forget(key)
+    elseif info then
+      if outcome == 'FETCHED' or outcome == 'FAILED' then info.refreshes = info.refreshes + 1 end
+      info.not_before = not_before
+      local is_far = outcome == 'FETCHED' or outcome == 'PRESENT' or (outcome ~= 'NEARBY' and redis.call('ZSCORE', FAR, key))
+      if keep(key, info, last_use(key), is_far) or outcome == 'NEARBY' or outcome == 'DECLINED' then
+        redis.call('ZREM', DUE, key)
+      elseif outcome ~= 'FAILED' then
+        redis.call('ZADD', DUE, not_before, key) -- it has changed again
+      end
+    end
+  end
+  trim()
+  return 1
+end
+
+-- A Redis with a memory limit may have evicted a part of the index.
+if redis.call('ZCARD', FAR) + redis.call('ZCARD', NEAR) ~= math.max(0, redis.call('HLEN', INFO) - 1) then
+  redis.call('UNLINK', FAR, NEAR, DUE, INFO)
+end
+return operations[ARGV[1]]()

@@ -1,0 +1,247 @@
+package io.foreshard.sidecar;
+
+import static io.foreshard.sidecar.SidecarWorld.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.ItemSnapshot;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreCommand;
+import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.sidecar.items.Streams;
+import io.foreshard.sidecar.items.Tier;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
+
+/** A region keeps what it has used, on real servers. Plain copies live for one second here, so every later hit is that of a standing copy. */
+class StandingCopiesIT {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final long BEYOND_BOUND_MILLIS = SidecarWorld.BOUND.toMillis() + 500;
+
+    private static SidecarWorld world;
+    private static SidecarProcess eu;
+    private static SidecarProcess us;
+    private static Jedis cache;
+
+    @BeforeAll
+    static void start() throws Exception {
+        world = new SidecarWorld();
+        cache = new Jedis("127.0.0.1", world.usCache.port(), 30_000);
+        eu = world.start(SidecarWorld.EU);
+        await("the first write", SOON, () -> call(eu, "SET", "warm:up", "1").equals("+OK\r\n"));
+        us = startUs();
+    }
+
+    private static SidecarProcess startUs() throws Exception {
+        var configuration = world.document()
+                .set("sidecar.cacheTimeToLive", Duration.ofSeconds(1))
+                .set("sidecar.standingCopies.refreshes", 2)
+                .set("sidecar.standingCopies.memory", "256KiB")
+                .toConfiguration(Map.of());
+        SidecarProcess started = new SidecarProcess(configuration, SidecarWorld.US, InstantSource.system());
+        awaitKeeper();
+        return started;
+    }
+
+    /** Waits until the keeper has applied all changes up to now, and vouches for what is read from now on. */
+    private static void awaitKeeper() throws Exception {
+        int streams = world.configuration().kafka().settings(Topic.ITEM_CHANGES).partitions();
+        long begun = System.currentTimeMillis();
+        await("the keeper", SOON, () -> {
+            Map<String, String> progress = cache.hgetAll(CachedCopies.PROGRESS);
+            long since = Math.max(begun, times(progress, "since/").max().orElse(0));
+            return times(progress, "until/").filter(until -> until > since).count() == 2L * streams;
+        });
+    }
+
+    private static LongStream times(Map<String, String> progress, String prefix) {
+        return progress.entrySet().stream()
+                .filter(field -> field.getKey().startsWith(prefix))
+                .mapToLong(field -> Long.parseLong(field.getValue()));
+    }
+
+    @AfterAll
+    static void stop() {
+        cache.close();
+        us.close();
+        eu.close();
+        world.close();
+    }
+
+    private static String call(SidecarProcess sidecar, String... command) throws IOException {
+        try (RawConnection client = SidecarWorld.connect(sidecar)) {
+            return client.call(command);
+        }
+    }
+
+    private static String read(String key) throws IOException {
+        return call(us, "GET", key).lines().reduce("", (first, last) -> last);
+    }
+
+    private static void assertReadWithoutWaiting(String value, String key) throws Exception {
+        awaitKeeper();
+        long remote = us.metrics().reads(Tier.REMOTE_HOME);
+        assertEquals(value, read(key));
+        assertEquals(remote, us.metrics().reads(Tier.REMOTE_HOME), "reads at the home");
+    }
+
+    private static boolean stands(String key, String value) {
+        return cache.ttl("fsc:" + key) > 100
+                && String.valueOf(cache.get("fsc:" + key)).endsWith(value);
+    }
+
+    private static void use(String key, String value) throws Exception {
+        call(eu, "SET", key, value);
+        await("a standing copy", SOON, () -> read(key).equals(value) && stands(key, value));
+    }
+
+    @Test
+    void a_change_is_fetched_before_the_next_read_until_nobody_reads_it() throws Exception {
+        use("anna:cart", "first");
+        call(eu, "SET", "anna:cart", "second");
+        await("the refresh", SOON, () -> stands("anna:cart", "second"));
+        Thread.sleep(BEYOND_BOUND_MILLIS);
+        assertReadWithoutWaiting("second", "anna:cart");
+
+        for (String unread : List.of("third", "fourth")) {
+            call(eu, "SET", "anna:cart", unread);
+            await("the refresh", SOON, () -> stands("anna:cart", unread));
+        }
+        call(eu, "SET", "anna:cart", "fifth");
+        awaitKeeper();
+        await("the decision", SOON, () -> cache.zscore("fsc:#due", "fsc:anna:cart") == null);
+
+        assertFalse(stands("anna:cart", "fifth"));
+        assertEquals("fifth", read("anna:cart"));
+    }
+
+    @Test
+    void copies_survive_a_restart_and_what_has_changed_meanwhile_is_not_served() throws Exception {
+        use("ben:kept", "same");
+        use("bea:changed", "old");
+        us.close();
+        call(eu, "SET", "bea:changed", "new");
+        Thread.sleep(BEYOND_BOUND_MILLIS);
+        us = startUs();
+
+        assertEquals("new", read("bea:changed"));
+        assertReadWithoutWaiting("same", "ben:kept");
+    }
+
+    @Test
+    void a_cache_that_returns_to_an_earlier_state_is_brought_up_to_date() throws Exception {
+        use("carl:cart", "old");
+        cache.eval("for _, key in ipairs(redis.call('KEYS', 'fsc:*')) do redis.call('COPY', key, 'old:' .. key) end");
+        call(eu, "SET", "carl:cart", "new");
+        await("the refresh", SOON, () -> stands("carl:cart", "new"));
+
+        cache.eval("""
+                redis.call('DEL', unpack(redis.call('KEYS', 'fsc:*')))
+                for _, key in ipairs(redis.call('KEYS', 'old:*')) do redis.call('RENAME', key, string.sub(key, 5)) end""");
+        awaitKeeper();
+
+        assertFalse(stands("carl:cart", "old"));
+    }
+
+    @Test
+    void a_copy_is_not_served_if_the_topic_has_lost_changes_since() throws Exception {
+        use("dora:cart", "old");
+        us.close();
+        call(eu, "SET", "dora:cart", "new");
+        Thread.sleep(BEYOND_BOUND_MILLIS);
+        Map<String, Object> client = Map.copyOf(world.configuration().kafka().clientProperties(SidecarWorld.EU));
+        int stream = new Streams(world.configuration()
+                        .kafka()
+                        .settings(Topic.ITEM_CHANGES)
+                        .partitions())
+                .of("dora");
+        try (Admin admin = Admin.create(client)) {
+            admin.deleteRecords(Map.of(
+                            new TopicPartition(world.name(Topic.ITEM_CHANGES), stream),
+                            RecordsToDelete.beforeOffset(-1)))
+                    .all()
+                    .get();
+        }
+        us = startUs();
+
+        assertEquals("new", read("dora:cart"));
+    }
+
+    @Test
+    void the_region_that_an_item_leaves_gets_a_copy() throws Exception {
+        ItemId item = new ItemId("emil", "cart");
+        call(eu, "SET", item.key(), "moved");
+        Fence fence = new Fence(1_000_000, 1);
+        try (PartitionStore source = world.store(SidecarWorld.EU_1);
+                PartitionStore target = world.store(SidecarWorld.US_1);
+                Jedis left = new Jedis("127.0.0.1", world.euCache.port(), 30_000)) {
+            await(
+                    "the use",
+                    SOON,
+                    () -> call(eu, "SET", item.key(), "moved").startsWith("+")
+                            && left.zscore("fsc:#near", "fsc:emil:cart") != null);
+            ItemSnapshot copy = source.inspect(item).snapshot().orElseThrow();
+            assertTrue(target.execute(item, new StoreCommand.InstallShadow(fence, copy, System.currentTimeMillis()))
+                    .done());
+            assertTrue(source.execute(item, new StoreCommand.Freeze(fence)).done());
+            assertTrue(
+                    target.execute(item, new StoreCommand.Prepare(fence, copy)).done());
+            assertTrue(target.execute(item, new StoreCommand.Activate(fence)).done());
+            assertTrue(source.execute(item, new StoreCommand.Release(fence, SidecarWorld.US_1))
+                    .done());
+
+            await(
+                    "the copy",
+                    SOON,
+                    () -> left.ttl("fsc:emil:cart") > 86_400
+                            && left.get("fsc:emil:cart").endsWith("us-1moved"));
+        }
+    }
+
+    @Test
+    void copies_end_with_their_item_and_stay_within_their_memory() throws Exception {
+        call(eu, "SET", "fay:token", "short", "EX", "300");
+        await("a standing copy", SOON, () -> read("fay:token").equals("short") && stands("fay:token", "short"));
+        assertTrue(cache.ttl("fsc:fay:token") <= 301);
+
+        for (int i = 0; i < 60; i++) {
+            use("many" + i + ":page", "x".repeat(10_000));
+        }
+        Thread.sleep(BEYOND_BOUND_MILLIS);
+
+        long bytes =
+                cache.keys("fsc:many*").stream().mapToLong(cache::memoryUsage).sum();
+        assertTrue(bytes > 128 << 10 && bytes <= 256 << 10, bytes + " bytes");
+        assertTrue(stands("many59:page", "x"));
+    }
+
+    @Test
+    void a_strict_key_gets_no_copy_and_an_erasure_leaves_no_name() throws Exception {
+        call(us, "SET", "session-without-colon", "secret");
+        assertEquals("secret", read("session-without-colon"));
+        use("gus:cart", "secret");
+
+        assertEquals(
+                1,
+                CachedCopies.erase(world.configuration().cache(SidecarWorld.US).orElseThrow(), SidecarWorld.US, "gus"));
+
+        String names = cache.keys("*") + " " + cache.hkeys("fsc:#info") + cache.zrange("fsc:#far", 0, -1);
+        assertFalse(names.contains("gus") || names.contains("session"), names);
+    }
+}
