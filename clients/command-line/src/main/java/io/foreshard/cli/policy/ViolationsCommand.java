@@ -6,6 +6,7 @@ import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.policies.PoliciesInForce;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.policy.AllowedHomes;
@@ -13,6 +14,7 @@ import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.actions.PolicyConfirmation;
 import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.residency.Violation;
@@ -52,7 +54,7 @@ final class ViolationsCommand extends DeploymentCommand {
     private boolean storesOnly;
 
     @Override
-    protected int run() {
+    protected int run() throws InterruptedException {
         ForeshardConfiguration configuration = deployment.configuration();
         PolicyRecords.Content content = new PolicyRecords(deployment).read();
         if (!name.isEmpty()) {
@@ -76,11 +78,25 @@ final class ViolationsCommand extends DeploymentCommand {
             List<String> unknown = new ArrayList<>(content.known().doubts());
             found.unread().forEach(why -> unknown.add("not looked through: " + why));
             List<CachedCopy> cached = storesOnly ? List.of() : findInCaches(content, policyOf, unknown::add);
+            if (!storesOnly) {
+                unknown.addAll(unconfirmed(etcd));
+            }
             print(content, found, cached, status);
             unknown.forEach(why -> err().println("UNKNOWN " + VisibleText.of(why)));
             return found.isClean() && cached.isEmpty() && unknown.isEmpty() ? 0 : VIOLATED;
         } finally {
             stores.forEach(PartitionStore::close);
+        }
+    }
+
+    /** Nobody can look into the memory of a process, so its receipt has to stand for that. */
+    private static List<String> unconfirmed(EtcdClient etcd) throws InterruptedException {
+        try {
+            return PolicyConfirmation.lagging(etcd).stream()
+                    .map(process -> "copies may be in the memory of a process: " + process)
+                    .toList();
+        } catch (ControlPlaneException e) {
+            return List.of("what the processes obey is not known: " + e.getMessage());
         }
     }
 

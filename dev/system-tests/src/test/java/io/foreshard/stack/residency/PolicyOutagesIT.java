@@ -88,6 +88,8 @@ class PolicyOutagesIT {
                     set.text().contains("missing: sidecar eu-") && !set.text().contains("in force"), set.text());
             String status = deployment.attempt("status", "--timeout", "1").text();
             assertTrue(status.contains("WARNING  policies"), status);
+            Outcome audit = deployment.attempt("policy", "violations");
+            assertTrue(audit.code() == 3 && audit.text().contains("memory of a process: sidecar eu-"), audit::text);
         } finally {
             deployment.process("eu").kill();
         }

@@ -3,6 +3,7 @@ package io.foreshard.operations.actions;
 import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.controls.PolicyReceipts.Receipt;
 import io.foreshard.controlplane.controls.PolicyReceipts.Roll;
@@ -19,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Finds out whether every executor, every sidecar and every fence of a table group obeys a revision of the policies. Thread-safe; calls block. */
 public final class PolicyConfirmation {
 
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration CATCHING_UP = Duration.ofSeconds(5);
 
     private final Servers servers;
     private final PolicyReceipts receipts;
@@ -35,9 +38,13 @@ public final class PolicyConfirmation {
 
     /** Waits until all obey the revision, and returns a line for each that does not in time. While no executor runs, it writes the fences itself. */
     public List<String> await(long revision, Duration timeout) throws InterruptedException {
+        return untilNone(() -> attempt(revision), timeout);
+    }
+
+    private static List<String> untilNone(Supplier<List<String>> look, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            List<String> missing = attempt(revision);
+            List<String> missing = look.get();
             if (missing.isEmpty() || System.nanoTime() - deadline >= 0) {
                 return missing;
             }
@@ -74,6 +81,18 @@ public final class PolicyConfirmation {
         roll.unsigned()
                 .forEach(process -> missing.add(process
                         + " has confirmed no policies: it is starting, cannot read them, or is of an earlier release"));
+        missing.addAll(lagging(roll, revision));
+        return missing;
+    }
+
+    /** Returns a line for each process that is known to obey earlier policies than those in etcd, and does not catch up within seconds. */
+    public static List<String> lagging(EtcdClient etcd) throws InterruptedException {
+        long revision = new PolicyRegister(etcd).revision();
+        return untilNone(() -> lagging(new PolicyReceipts(etcd).roll(), revision), CATCHING_UP);
+    }
+
+    private static List<String> lagging(Roll roll, long revision) {
+        List<String> missing = new ArrayList<>();
         roll.leased().stream()
                 .filter(receipt -> receipt.revision() < revision)
                 .forEach(receipt -> missing.add(behind(receipt, revision)));
