@@ -22,6 +22,7 @@ import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.servers.Await;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Lookup;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
@@ -263,6 +264,29 @@ class PrefetchingTest {
         assertEquals(Tier.LOCAL_CACHE, read("traveller:b"));
         assertEquals(Tier.LOCAL_CACHE, read("traveller:c"));
         assertFalse(isHeld("other:x"));
+    }
+
+    @Test
+    void the_other_items_are_listed_at_the_home_that_a_wrongly_guessed_one_names() {
+        Home there = new Home(ModelSidecar.US_1, 3);
+        sidecar.stores.values().forEach(store -> assertTrue(store.assignCustomer("traveller", there)));
+        sidecar.exceptions.put(new ItemId("traveller", "a"), new Home(ModelSidecar.EU_1, 2));
+        sidecar.exceptions.put(new ItemId("traveller", "b"), there);
+        write("traveller:a");
+        write("traveller:b");
+
+        Lookup first;
+        synchronized (
+                Objects.requireNonNull(
+                        sidecar.stores.get(ModelSidecar.EU_1))) { // a real store is not faster than the caller
+            first = sidecar.plane
+                    .reads()
+                    .read(List.of(key("traveller:a")), false)
+                    .get(0);
+        }
+
+        assertEquals(Tier.REMOTE_HOME, first.join().tier());
+        await("the other item", () -> isHeld("traveller:b"));
     }
 
     @Test

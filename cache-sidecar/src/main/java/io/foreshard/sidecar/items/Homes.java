@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ public final class Homes implements AutoCloseable {
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final HomeMap map;
+    private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
     private final Settings settings;
@@ -147,6 +149,11 @@ public final class Homes implements AutoCloseable {
         follow(write, map.locate(write.key().item()));
     }
 
+    /** @param listener gets each read that is sent again, with its new home; must not block */
+    void onRedirect(BiConsumer<Key, Home> listener) {
+        redirects = listener;
+    }
+
     /** Operations that wait for this partition. */
     public int depth(PartitionId partition) {
         return connection(partition).map(HomeConnection::depth).orElse(0);
@@ -184,6 +191,9 @@ public final class Homes implements AutoCloseable {
             noSuchPartition(request);
         } else if (request instanceof HomeRequest.Read read) {
             to.get().read(List.of(read));
+            if (read.attempts() > 0) {
+                redirects.accept(read.key(), home);
+            }
         } else if (request instanceof HomeRequest.Write write) {
             to.get().write(write);
         }

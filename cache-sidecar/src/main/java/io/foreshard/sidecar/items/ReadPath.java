@@ -57,6 +57,9 @@ public final class ReadPath {
         /** A request waited for a prefetch of this key, which has come. */
         default void joined(Key key) {}
 
+        /** A request that has missed was sent on, because its home is not the one that was guessed. */
+        default void redirected(Key key, Home home) {}
+
         /** A standing copy has answered a request that would otherwise have waited for the home. */
         default void spared(ItemCopy copy) {}
     }
@@ -80,6 +83,12 @@ public final class ReadPath {
 
     public void listen(MissListener missListener) {
         listener = missListener;
+        homes.onRedirect((key, home) -> {
+            Lookup waiting = atHome.get(key);
+            if (waiting != null && !waiting.isPrefetch()) {
+                missListener.redirected(key, home);
+            }
+        });
     }
 
     /** One result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */

@@ -1,4 +1,8 @@
-/** Limits on memory, which follow from the size of the heap. */
+/**
+ * Limits on memory, which follow from the size of the heap.
+ *
+ * <p>This package is internal and may change in any release.
+ */
 @NullMarked
 package io.foreshard.sidecar.memory;
 

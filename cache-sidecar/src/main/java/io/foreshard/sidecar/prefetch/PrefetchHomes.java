@@ -40,8 +40,10 @@ public final class PrefetchHomes {
         return allowed.test(item);
     }
 
+    /** A guess is good enough to begin a fetch, but not to decide that none is needed. */
     CompletableFuture<Home> locate(ItemId item) {
-        return map.locate(item);
+        return map.locate(item)
+                .thenCompose(home -> isFar(home) ? CompletableFuture.completedFuture(home) : map.refresh(item, 0));
     }
 
     boolean isFar(Home home) {

@@ -170,6 +170,15 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         missed(List.of(copy.key()));
     }
 
+    @Override
+    public void redirected(Key key, Home home) {
+        onMiss(() -> {
+            if (homes.isFar(home) && homes.allows(key.item())) {
+                list(key.item(), home.partition());
+            }
+        });
+    }
+
     private void onMiss(Runnable work) {
         if (missesInWork.incrementAndGet() <= MAX_MISSES_IN_WORK) {
             onOwnThread(() -> {

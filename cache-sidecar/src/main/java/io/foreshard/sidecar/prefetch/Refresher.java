@@ -123,15 +123,16 @@ public final class Refresher {
                 return settled(due.key(), homes.isFar(present.home()) ? Outcome.PRESENT : Outcome.NEARBY);
             }
             return found.isKnown()
-                    ? homes.read(due.key()).thenApply(copy -> Optional.of(fetched(copy, found)))
+                    ? homes.read(due.key()).thenApply(copy -> Optional.of(fetched(due, copy, found)))
                     : settled(due.key(), Outcome.FAILED);
         });
     }
 
-    private Settled fetched(ItemCopy copy, Found marker) {
+    private Settled fetched(Due due, ItemCopy copy, Found marker) {
         if (!homes.isFar(copy.home())) {
             return new Settled(copy.key(), Outcome.NEARBY);
         }
+        homes.regionOf(copy.home().partition()).ifPresent(far -> budget.charge(far, copy.size() - due.bytes()));
         refreshes.increment();
         refreshedBytes.increment((double) copy.size());
         return StandingRule.livesLongEnough(copy.endMillis(), clock.millis())

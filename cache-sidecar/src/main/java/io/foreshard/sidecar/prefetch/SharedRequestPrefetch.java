@@ -53,4 +53,8 @@ public final class SharedRequestPrefetch {
     synchronized List<RequestPrefetch.Candidate> listed(ItemId item, List<String> names) {
         return prefetch.listed(item, names, clock.millis());
     }
+
+    synchronized void charge(Region home, long moreBytes) {
+        prefetch.charge(home, moreBytes);
+    }
 }

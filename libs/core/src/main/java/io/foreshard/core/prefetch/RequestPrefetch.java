@@ -130,7 +130,10 @@ public final class RequestPrefetch {
 
     /** The home has named the customer's items. Returns those that were not known, as candidates to follow the item that was used. */
     public List<Candidate> listed(ItemId item, List<String> names, long now) {
-        usualPairs.listed(item.itemId(), names.stream().allMatch(item.itemId()::equals));
+        if (names.isEmpty()) {
+            return List.of(); // the home was a wrong guess
+        }
+        usualPairs.listed(item.itemId(), names.equals(List.of(item.itemId())));
         return candidates(
                 item,
                 withHabit(item.customerId(), habit -> habit.add(item.itemId(), names, now, settings.holdMillis())));
@@ -183,6 +186,11 @@ public final class RequestPrefetch {
     /** Returns whether the budget has room for a fetch that is decided already, and pays for it if so. */
     public boolean afford(Region home, long bytes, long now) {
         return budget.take(home, bytes, now);
+    }
+
+    /** Such a fetch has brought so many more bytes than were paid for. */
+    public void charge(Region home, long moreBytes) {
+        budget.charge(home, moreBytes);
     }
 
     /** A candidate came and is of this size. */
