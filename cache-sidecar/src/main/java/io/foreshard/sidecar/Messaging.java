@@ -1,5 +1,9 @@
 package io.foreshard.sidecar;
 
+import java.util.concurrent.Future;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.foreshard.schemas.LedgerEntry;
+
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -51,7 +55,7 @@ final class Messaging {
     private final Supervisor supervisor;
     private final SchemaDirectory schemas;
     private final ReliableProducer producer;
-    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
+    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class); private final RecordCodec<LedgerEntry> ledgerCodec = RecordCodec.of(LedgerEntry.class);
 
     /** Connects to nothing yet. */
     Messaging(
@@ -112,7 +116,10 @@ final class Messaging {
         });
     }
 
-    /** Applies the change logs of all partitions to the targets, in the background. */
+    /** Writes an entry of the ledger that belongs to no customer. */
+Future<?> book(LedgerEntry entry) { return producer.send(new ProducerRecord<>(name(Topic.PLACEMENT_LEDGER), entry.getRegion().getBytes(UTF_8), ledgerCodec.encode(entry))); }
+
+/** Applies the change logs of all partitions to the targets, in the background. */
     void followChanges(ChangeFollower.Targets targets) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);

@@ -1,5 +1,7 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.sidecar.items.Served;
+
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.sidecar.items.Homes;
@@ -88,10 +90,10 @@ final class SidecarMetrics implements RequestLog {
     }
 
     @Override
-    public void read(ItemCopy copy, Tier tier, long nanos) {
+    public void read(Served served, long nanos) { ItemCopy copy = served.copy(); Tier tier = served.tier();
         counter(reads, tier).increment();
         accesses.accept(copy, tier);
-        note(new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis()));
+        note(new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis(), served.header()));
     }
 
     @Override

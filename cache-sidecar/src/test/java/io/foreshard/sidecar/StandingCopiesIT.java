@@ -1,5 +1,9 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.core.access.Stamp;
+
+import io.foreshard.sidecar.items.Key;
+
 import static io.foreshard.sidecar.SidecarWorld.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -244,4 +248,15 @@ class StandingCopiesIT {
         String names = cache.keys("*") + " " + cache.hkeys("fsc:#info") + cache.zrange("fsc:#far", 0, -1);
         assertFalse(names.contains("gus") || names.contains("session"), names);
     }
+
+/** The sidecar learns of the others as it does from the change logs, and then no longer knows which version of this item it has seen. */
+@Test
+void a_copy_survives_two_million_other_items() throws Exception {
+use("hanna:cart", "kept");
+Thread.sleep(BEYOND_BOUND_MILLIS);
+for (int i = 0; i < 2_000_000; i++) { us.plane().local().written(Key.of(new ItemId("other" + i, "cart")), new Stamp(1, 1), System.currentTimeMillis()); }
+Thread.sleep(BEYOND_BOUND_MILLIS);
+
+assertReadWithoutWaiting("kept", "hanna:cart");
+}
 }

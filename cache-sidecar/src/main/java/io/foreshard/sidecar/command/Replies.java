@@ -68,8 +68,8 @@ public final class Replies {
     public static Reply failed(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof HomeException) {
-            return new Reply.Failure(String.valueOf(cause.getMessage()));
+        if (cause instanceof HomeException failed) {
+            return new Reply.Failure(String.valueOf(cause.getMessage()), failed.blocksLaterWrites());
         }
         LOG.error("a command failed", cause);
         return new Reply.Failure("ERR internal error; see the sidecar's log");

@@ -37,10 +37,8 @@ public final class HomeException extends RuntimeException {
         return of(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN);
     }
 
-    /** Returns whether an answer says that its write, or one before it, may still take effect. */
-    public static boolean blocksLaterWrites(String answer) {
-        return answer.startsWith("UNKNOWN ") || answer.endsWith(BEHIND_UNKNOWN);
-    }
+    /** Returns whether its write, or one before it, may still take effect. */
+    public boolean blocksLaterWrites() { return reason == Routing.Reason.UNKNOWN || String.valueOf(getMessage()).endsWith(BEHIND_UNKNOWN); }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */
     public static HomeException refused(String why) {

@@ -157,14 +157,11 @@ public final class LocalCache {
         change(copy.key(), held -> held.isSameReadAs(copy) ? held.with(untilMillis, ItemCopy.Origin.AWAITED) : held);
     }
 
-    /** Records the first request for a prefetched copy, which is kept like any other from now on. */
-    void markRequested(Key key, long untilMillis) {
-        change(
-                key,
-                held -> held.isAwaited()
-                        ? held.with(Math.max(untilMillis, held.keptUntilMillis()), ItemCopy.Origin.FORESEEN)
-                        : held);
-    }
+    /** Records a request for a prefetched copy, which is kept like any other from now on. Returns whether it was the first. */
+boolean markRequested(Key key, long untilMillis) {
+ItemCopy held = get(key);
+return held != null && held.isAwaited() && copies.asMap().replace(key, held, held.with(Math.max(untilMillis, held.keptUntilMillis()), ItemCopy.Origin.FORESEEN));
+}
 
     /** Keeps a copy at least until then. */
     void keep(Key key, long untilMillis) {

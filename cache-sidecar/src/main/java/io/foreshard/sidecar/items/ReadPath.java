@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.schemas.codec.CopyHeader;
+
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
@@ -245,7 +247,7 @@ public final class ReadPath {
                     && lookup.isPrefetch()
                     && lookup.isStanding
                     && copy.isAsYoungAs(staleness.oldestMillis(now))) {
-                lookup.complete(new Served(copy, Tier.REGIONAL_CACHE)); // it is there for the request
+                lookup.complete(new Served(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE)); // it is there for the request
             }
         }
         List<Lookup> missing = unanswered(lookups);
@@ -298,7 +300,7 @@ public final class ReadPath {
                 return;
             }
             if (running.isPrefetch() && !lookup.isPrefetch() && served.tier() == Tier.REMOTE_HOME) {
-                listener.joined(lookup.key);
+                boolean unusedToo = markRequested(lookup.key); listener.joined(lookup.key);
             }
             answer(lookup, served.copy(), served.tier());
         });
@@ -343,8 +345,16 @@ public final class ReadPath {
         if (!lookup.isPrefetch() && !tier.isCache() && lookup.found.isKnown()) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), true);
         }
-        lookup.complete(new Served(copy, tier));
-    }
+        lookup.complete(new Served(copy, tier, lookup.isPrefetch() ? CopyHeader.NONE : headerOf(lookup, copy, tier))); }
+
+/** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
+private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
+if (!tier.isCache()) { return lookup.found.isKnown() && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE; }
+boolean isFirst = tier == Tier.REGIONAL_CACHE ? lookup.isStanding : copy.isAwaited() && markRequested(lookup.key);
+return isFirst ? CopyHeader.SPARED : CopyHeader.NONE;
+}
+
+private boolean markRequested(Key key) { return local.markRequested(key, retainedUntilMillis(clock.millis())); }
 
     /** A client that reads from caches has written an item, and will probably read it too. */
     public void wrote(Written written) {
@@ -357,9 +367,8 @@ public final class ReadPath {
         }
     }
 
-    /** The first request for a prefetched copy has come: from now on it is kept like any other. */
-    public void requested(Key key) {
-        local.markRequested(key, retainedUntilMillis(clock.millis()));
+    /** The first request for a prefetched copy has come, which begins a standing copy. */
+public void requested(Key key) {
         ItemCopy copy = local.get(key);
         if (copy != null) {
             noteUse(key, copy.home(), copy.endMillis(), true);

@@ -42,6 +42,9 @@ public interface RegionalCache extends AutoCloseable {
     /** Notes a use, after the fills and invalidations that were made before. */
     default void used(Use use) {}
 
+/** Returns whether this item would get a standing copy while its home is elsewhere. */
+default boolean wouldKeep(ItemCopy copy) { return false; }
+
     /**
      * Reads a key again whose copy this process cannot vouch for, or whose time to live has passed. The copy then bears the latest time at which the region
      * knows it to have been current, and a standing copy has a new time to live.

@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.items;
 
+import java.util.concurrent.Executor;
+
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.DaemonThreads;
@@ -45,7 +47,7 @@ public final class Updates implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("update"));
 
     /** The items with a round under way, and the updates that wait for the next one. */
-    private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
+    private final Map<Key, Deque<List<Pending>>> waiting = new HashMap<>();
 
     /**
      * An update that has taken effect.
@@ -71,7 +73,7 @@ public final class Updates implements AutoCloseable {
         return updateAll(key, List.of(work)).get(0);
     }
 
-    /** Runs several updates in their order, in one round if they fit. */
+    /** Runs several updates in their order and in the same round, so that none takes effect after one whose outcome is unknown. */
     public List<CompletableFuture<Done>> updateAll(Key key, List<Function<Draft, Reply>> works) {
         if (!places.tryAcquire(works.size())) {
             return Collections.nCopies(
@@ -86,7 +88,7 @@ public final class Updates implements AutoCloseable {
         boolean isFirst;
         synchronized (this) {
             isFirst = !waiting.containsKey(key);
-            waiting.computeIfAbsent(key, none -> new ArrayDeque<>()).addAll(updates);
+            waiting.computeIfAbsent(key, none -> new ArrayDeque<>()).add(updates);
         }
         if (isFirst) {
             nextRound(key, List.of());
@@ -95,21 +97,24 @@ public final class Updates implements AutoCloseable {
     }
 
     /**
-     * Gives plain commands a single round of their own, which waits for no script. They can also go to the home one by one, where no conflict stops them and
+     * Gives commands with plain writes among them a single round of their own. They can also go to the home one by one, where no conflict stops them and
      * a large value is not sent whole.
      *
+     * @param hasScripts whether they need the threads for scripts, for which plain commands never wait
      * @return their results, or none if nothing was done; fails if that is unknown
      */
-    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(Key key, List<Function<Draft, Reply>> works) {
+    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(Key key, List<Function<Draft, Reply>> works, boolean hasScripts) {
+int needed = hasScripts ? works.size() : 0;
+if (!places.tryAcquire(needed)) { return CompletableFuture.completedFuture(List.of()); }
+Executor executor = hasScripts ? threads : Runnable::run;
         List<Pending> round = pending(works);
         List<CompletableFuture<Done>> results =
                 round.stream().map(Pending::result).toList();
         return reads.read(List.of(key), true)
                 .get(0)
-                .thenCompose(read -> read.copy().size() > MAX_PLAIN_BYTES
+                .thenComposeAsync(read -> read.copy().size() > MAX_PLAIN_BYTES
                         ? CompletableFuture.completedFuture(null)
-                        : run(round, read))
-                .handle((ended, failure) -> {
+                        : run(round, read), executor).handle((ended, failure) -> { places.release(needed);
                     if (failure != null
                             && !(failure.getCause() instanceof HomeException refused
                                     && refused.reason() != Routing.Reason.UNKNOWN)) {
@@ -156,9 +161,9 @@ public final class Updates implements AutoCloseable {
 
     private synchronized List<Pending> take(Key key, List<Pending> repeated) {
         List<Pending> round = new ArrayList<>(repeated);
-        Deque<Pending> queue = Objects.requireNonNull(waiting.get(key));
+        Deque<List<Pending>> queue = Objects.requireNonNull(waiting.get(key));
         while (round.size() < MAX_PER_ROUND && !queue.isEmpty()) {
-            round.add(queue.remove());
+            round.addAll(queue.remove());
         }
         if (round.isEmpty()) {
             waiting.remove(key);

@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.log;
 
+import io.foreshard.schemas.codec.CopyHeader;
+
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
@@ -45,7 +47,9 @@ public final class AccessLog implements AutoCloseable {
      * @param micros how long the client waited
      * @param endMillis the clock time at which the item ends: 0 if it has no value, and {@link ItemCopy#NEVER} if it does not expire
      */
-    public record Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis) {}
+    public record Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis, CopyHeader copy) {
+
+public Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis) { this(key, write, tier, bytes, micros, endMillis, CopyHeader.NONE); } }
 
     private record Entry(Access access, long atMillis) {
 
@@ -148,7 +152,7 @@ public final class AccessLog implements AutoCloseable {
             ItemId item = entry.access().key().item();
             byte[] value = codec.encode(event(entry, item));
             var record = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), value);
-            TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis());
+            TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis()); entry.access().copy().write(record.headers());
             try {
                 var unused =
                         producer.send(record, (metadata, failure) -> (failure == null ? sent : dropped).increment());

@@ -108,7 +108,9 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 .failureMeans("the planner's hints are not followed at present");
     }
 
-    private void tickOnOwnThread() throws InterruptedException {
+    public long fetchedBytes() { return (long) metrics.fetchedBytes.count(); }
+
+private void tickOnOwnThread() throws InterruptedException {
         try {
             own.submit(this::tick).get();
         } catch (ExecutionException e) {
@@ -222,12 +224,11 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 try {
                     List<String> names = homes.itemsOf(used.customerId(), home, RequestPrefetch.LISTED_ITEMS);
                     onOwnThread(() -> consider(onRequest.listed(used, names), clock.millis()));
-                } catch (StoreException e) {
+                } catch (StoreException e) { onRequest.cancelListing(used, home);
                     LOG.debug("partition '{}' did not list a customer's items: {}", home, e.getMessage());
                 }
             });
-        } catch (RejectedExecutionException e) {
-            metrics.dropped.increment();
+        } catch (RejectedExecutionException e) { onRequest.cancelListing(used, home); metrics.dropped.increment();
         }
     }
 
@@ -298,7 +299,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     }
 
     private void requested(Key key) {
-        reads.requested(key); // also if the ledger has forgotten it: else every hit would be a first one
+        reads.requested(key); 
         if (ledger.access(key)) {
             lookAhead(List.of(key));
             if (runs.begins(key)) {

@@ -57,4 +57,6 @@ public final class SharedRequestPrefetch {
     synchronized void charge(Region home, long moreBytes) {
         prefetch.charge(home, moreBytes);
     }
+
+synchronized void cancelListing(ItemId item, PartitionId home) { prefetch.cancelListing(item, home); }
 }

@@ -146,7 +146,13 @@ public final class RedisRegionalCache implements RegionalCache {
         }
     }
 
-    /** The caller is the event loop that has found the copy. */
+    @Override
+public boolean wouldKeep(ItemCopy copy) {
+StandingIndex index = standing;
+return index != null && index.rule().fits(copy.size()) && index.wants(copy.key());
+}
+
+/** The caller is the event loop that has found the copy. */
     @Override
     public void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
         StandingIndex index = standing;
@@ -161,7 +167,7 @@ public final class RedisRegionalCache implements RegionalCache {
         Found withoutCopy = new Found(null, found.token());
         var unused = own.connection()
                 .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
-                .handle((reply, failure) -> failure == null ? entries.decode(key, reply.get(0)) : withoutCopy)
+                .thenApply(reply -> entries.decode(key, reply.get(0))).exceptionally(failure -> { metrics.failures.increment(); return withoutCopy; })
                 .thenAccept(then);
     }
 

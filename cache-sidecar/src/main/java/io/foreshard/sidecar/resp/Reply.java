@@ -30,8 +30,12 @@ public sealed interface Reply {
         }
     }
 
-    /** An error; line breaks in it become spaces, since they would end it. */
-    record Failure(String text) implements Reply {
+    /**
+     * An error; line breaks in it become spaces, since they would end it.
+     *
+     * @param isInDoubt whether its write, or one before it, may still take effect
+     */
+record Failure(String text, boolean isInDoubt) implements Reply {
 
         /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
         public static final String UNSUPPORTED = "UNSUPPORTED ";
@@ -42,7 +46,9 @@ public sealed interface Reply {
         public static final String UNKNOWN_COMMAND = "ERR unknown command ";
         public static final String UNKNOWN_SUBCOMMAND = "ERR unknown subcommand ";
 
-        /** Whether the sidecar refuses what Redis would do, in its own words. */
+        public Failure(String text) { this(text, false); }
+
+/** Whether the sidecar refuses what Redis would do, in its own words. */
         public boolean isRefusal() {
             return text.startsWith(UNSUPPORTED) || text.equals(NO_SCRIPTS);
         }

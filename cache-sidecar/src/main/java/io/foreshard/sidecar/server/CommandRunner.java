@@ -102,9 +102,9 @@ public final class CommandRunner {
         List<Function<Draft, Reply>> works = run.stream()
                 .<Function<Draft, Reply>>map(slot -> slot.plan::runOn)
                 .toList();
-        boolean isPlain = run.stream().noneMatch(slot -> slot.plan instanceof Plan.Update);
-        return (isPlain
-                        ? updates.tryOnce(key, works)
+        boolean hasScripts = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Update);
+boolean hasPlainWrites = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Write);
+return (hasPlainWrites ? updates.tryOnce(key, works, hasScripts)
                         : CompletableFuture.completedFuture(updates.updateAll(key, works)))
                 .thenCompose(results -> {
                     List<CompletableFuture<Reply>> replies = IntStream.range(0, results.size())
@@ -138,7 +138,7 @@ public final class CommandRunner {
         @Override
         public CompletableFuture<ItemCopy> read(Key key) {
             return reads.read(List.of(key), true).get(0).thenApply(served -> {
-                log.read(served.copy(), served.tier(), System.nanoTime() - slot.startedNanos);
+                log.read(served, System.nanoTime() - slot.startedNanos);
                 return served.copy();
             });
         }
@@ -197,7 +197,7 @@ public final class CommandRunner {
         long bytes = 0;
         for (CompletableFuture<Served> result : results) {
             Served served = result.join();
-            log.read(served.copy(), served.tier(), nanos);
+            log.read(served, nanos);
             copies.add(served.copy());
             bytes += served.copy().size();
         }
@@ -232,7 +232,7 @@ public final class CommandRunner {
         done.written()
                 .ifPresentOrElse(
                         written -> log(read.copy().size(), written, slot),
-                        () -> log.read(read.copy(), read.tier(), System.nanoTime() - slot.startedNanos));
+                        () -> log.read(read, System.nanoTime() - slot.startedNanos));
         return done.reply();
     }
 

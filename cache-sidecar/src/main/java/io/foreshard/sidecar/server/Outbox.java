@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.schemas.codec.CopyHeader;
+
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.command.SlowLog;
@@ -63,7 +65,7 @@ final class Outbox {
                 break;
             }
             Served hit = due.hit;
-            if (hit != null && !(due.reply instanceof Reply.Failure)) {
+            if (hit != null && hit.header() == CopyHeader.NONE && !(due.reply instanceof Reply.Failure)) {
                 hits.add(due.command, hit.copy(), hit.tier(), due.startedNanos);
                 put(due, nowNanos);
             } else {
@@ -78,7 +80,7 @@ final class Outbox {
         long nanos = nowNanos - slot.startedNanos;
         Served hit = slot.hit;
         if (hit != null) {
-            log.read(hit.copy(), hit.tier(), nanos);
+            log.read(hit, nanos);
         }
         log.command(slot.command, nanos, slot.reply instanceof Reply.Failure);
         if (slot.reply instanceof Reply.Failure failure) {

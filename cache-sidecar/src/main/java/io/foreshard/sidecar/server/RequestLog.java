@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.server;
 
+import io.foreshard.sidecar.items.Served;
+
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Tier;
@@ -16,7 +18,7 @@ public interface RequestLog {
      *
      * @param nanos that the client waited
      */
-    default void read(ItemCopy copy, Tier tier, long nanos) {}
+    default void read(Served served, long nanos) {}
 
     /**
      * Several commands were answered from a cache, each by one copy.

@@ -84,6 +84,6 @@ final class Slot {
 
     /** Returns whether this command or one before it may still take effect, although it has been answered. */
     boolean isInDoubt() {
-        return reply instanceof Reply.Failure failure && HomeException.blocksLaterWrites(failure.text());
+        return reply instanceof Reply.Failure failure && failure.isInDoubt();
     }
 }

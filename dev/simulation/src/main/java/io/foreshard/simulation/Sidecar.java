@@ -41,7 +41,8 @@ final class Sidecar extends Actor {
             new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
 
     final SidecarCache cache = new SidecarCache(world);
-    private final ChangeFollower changes = new ChangeFollower(cluster, node, cache);
+    final ModelRefresher refresher = new ModelRefresher(cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
+private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
     private final Map<ItemId, Home> believed = new HashMap<>();
     private long traces;
 
@@ -62,7 +63,9 @@ final class Sidecar extends Actor {
 
     /** A strict read, which fills the cache. */
     void read(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp) {
-        long token = cache.token(item);
+        fetch(item, then, givenUp, Bug.CACHE_FILL_WITHOUT_TOKEN); }
+
+private void fetch(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) { long token = cache.token(item);
         run(new Operation<ReadOutcome>(item, givenUp) {
             @Override
             void serve(StoreServer store, long epoch, Consumer<ReadOutcome> answer) {
@@ -75,7 +78,7 @@ final class Sidecar extends Actor {
                     Stamp stamp = new Stamp(home.epoch(), read.version());
                     then.accept(stamp, read);
                     Copy copy = new Copy(read.value(), stamp, askedAtMillis, changes.watermark(home.partition()));
-                    cache.fill(item, copy, token, nowMillis());
+                    cache.fill(item, copy, token, nowMillis(), uncheckedWith);
                 } else {
                     refused(((ReadOutcome.Refused) outcome).refusal(), home);
                 }

@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -26,10 +28,12 @@ record AccessSegment(
     /**
      * @param timed how many accesses reported the latency of a request to the home
      * @param latencyMicros the sum of those latencies
-     * @param byLocalHome whether a home in their own region has answered any of them
      */
-    record Answers(int timed, long latencyMicros, boolean byLocalHome) {
-        static final Answers UNKNOWN = new Answers(0, 0, false);
+record Answers(int timed, long latencyMicros, AnswerCounts counts) {
+static final Answers UNKNOWN = new Answers(0, 0, AnswerCounts.UNKNOWN);
+
+/** Returns whether a home in their own region has answered any of them. */
+boolean byLocalHome() { return counts.near() > 0; }
     }
 
     /** Accesses of which the log does not say how they were answered. */
@@ -46,7 +50,7 @@ record AccessSegment(
         return partition + "/" + offset;
     }
 
-    /** Leaves out the region if it is that of the segment before. The answers are not written: only a backlog is stored, and its answers are not used. */
+    /** Leaves out the region if it is that of the segment before. The answers are not written. */
     void writeAfter(String regionBefore, DataOutput out) throws IOException {
         out.writeUTF(region.equals(regionBefore) ? "" : region);
         out.writeLong(firstMillis);

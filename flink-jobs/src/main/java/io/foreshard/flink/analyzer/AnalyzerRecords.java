@@ -1,5 +1,11 @@
 package io.foreshard.flink.analyzer;
 
+import java.util.TreeMap;
+import io.foreshard.core.mobility.AnswerTally;
+
+import io.foreshard.schemas.ItemAnswers;
+import io.foreshard.schemas.RegionAnswers;
+
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -129,7 +135,7 @@ final class AnalyzerRecords {
     }
 
     /** The id names the mark that the run has reached, so it is the same if the accesses are counted again in other batches. */
-    static AccessRun run(ItemId item, RunChange change, Home home, double roundTripsPerAccess, String cause) {
+    static AccessRun run(ItemContext context, RunChange change, String cause) { ItemId item = context.id(); Home home = context.home();
         Run run = change.run();
         return new AccessRun(
                 id(item, "RUN", run.region().name() + "|" + cause + "|" + change.mark()),
@@ -143,10 +149,16 @@ final class AnalyzerRecords {
                 change.previous().map(AnalyzerRecords::previous).orElse(null),
                 home.partition().name(),
                 home.epoch(),
-                roundTripsPerAccess);
+                context.state().roundTripsPerAccess(), answers(context.tracked().answers));
     }
 
-    private static PreviousRun previous(Run run) {
+    private static ItemAnswers answers(AnswerTally tally) {
+List<RegionAnswers> rows = new ArrayList<>(tally.regions().size());
+new TreeMap<>(tally.regions()).forEach((region, row) -> rows.add(new RegionAnswers(region.name(), row.accesses(), row.uncached(), row.remote(), row.spared(), row.readsInRow())));
+return new ItemAnswers(tally.sinceMillis(), tally.lastNeedMillis(), tally.reported(), rows);
+}
+
+private static PreviousRun previous(Run run) {
         return new PreviousRun(run.region().name(), run.startMillis(), run.lastMillis(), run.length());
     }
 

@@ -1,5 +1,9 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+import io.foreshard.schemas.codec.CopyHeader;
+import java.util.Objects;
+
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.schemas.AccessEvent;
@@ -40,7 +44,7 @@ final class ItemAccesses {
     private long offset;
     private int timed;
     private long latencyMicros;
-    private boolean byLocalHome;
+    private AnswerCounts counts;
 
     /** A single access. */
     ItemAccesses(Received<AccessEvent> received, long windowEndMillis) {
@@ -58,7 +62,7 @@ final class ItemAccesses {
         reads = 1 - writes;
         partition = origin.partition();
         offset = origin.offset();
-        byLocalHome = access.getServedBy() == ServedBy.LOCAL_HOME;
+        counts = countsOf(access.getServedBy(), reads > 0, received.copy());
         Long latency = access.getLatencyMicros();
         if (latency != null && latency > 0 && reachedHome(access.getServedBy())) {
             timed = 1;
@@ -66,7 +70,18 @@ final class ItemAccesses {
         }
     }
 
-    /** An answer from a copy says nothing about the way to the home. */
+    private static AnswerCounts countsOf(@Nullable ServedBy tier, boolean isRead, CopyHeader copy) {
+int kept = isRead && copy == CopyHeader.KEPT ? 1 : 0;
+int spared = copy == CopyHeader.SPARED ? 1 : 0;
+return switch (Objects.requireNonNullElse(tier, ServedBy.UNKNOWN)) {
+case LOCAL_HOME -> new AnswerCounts(0, 0, 1, 0, kept);
+case REMOTE_HOME -> new AnswerCounts(0, 0, 0, 1, kept);
+case LOCAL_CACHE, REGIONAL_CACHE, SHADOW -> isRead ? new AnswerCounts(1 - spared, spared, 0, 0, 0) : AnswerCounts.UNKNOWN;
+case UNKNOWN -> AnswerCounts.UNKNOWN;
+};
+}
+
+/** An answer from a copy says nothing about the way to the home. */
     private static boolean reachedHome(@Nullable ServedBy tier) {
         return tier != ServedBy.LOCAL_CACHE && tier != ServedBy.REGIONAL_CACHE && tier != ServedBy.SHADOW;
     }
@@ -87,7 +102,7 @@ final class ItemAccesses {
             lastMillis = Math.max(lastMillis, next.lastMillis);
             reads += next.reads;
             writes += next.writes;
-            byLocalHome |= next.byLocalHome;
+            counts = counts.plus(next.counts);
             timed += next.timed;
             latencyMicros += next.latencyMicros;
             return;
@@ -104,15 +119,15 @@ final class ItemAccesses {
         writes = next.writes;
         partition = next.partition;
         offset = next.offset;
-        byLocalHome = next.byLocalHome;
+        counts = next.counts;
         timed = next.timed;
         latencyMicros = next.latencyMicros;
     }
 
     private AccessSegment last() {
         AccessSegment segment = new AccessSegment(region, firstMillis, lastMillis, reads, writes, partition, offset);
-        return timed > 0 || byLocalHome
-                ? segment.with(new AccessSegment.Answers(timed, latencyMicros, byLocalHome))
+        return timed > 0 || counts.known() > 0
+                ? segment.with(new AccessSegment.Answers(timed, latencyMicros, counts))
                 : segment;
     }
 

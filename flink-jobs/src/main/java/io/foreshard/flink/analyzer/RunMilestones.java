@@ -1,5 +1,10 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+import io.foreshard.core.mobility.Accesses;
+import io.foreshard.core.mobility.AnswerTally;
+import io.foreshard.schemas.AccessRun;
+
 import io.foreshard.core.mobility.RunChange;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +13,13 @@ final class RunMilestones {
 
     private final ItemContext item;
     private @Nullable RunChange pending;
-    private long accessesBefore;
+    private long accessesBefore; private int publishedMilestone;
 
     RunMilestones(ItemContext item) {
-        this.item = item;
-    }
+        this.item = item; this.publishedMilestone = item.tracked().answers.milestone(); }
+
+/** Notes what has answered some accesses, which the next record reports. */
+void answered(Accesses accesses, AnswerCounts counts, boolean isRemote) { item.tracked().answers = item.tracked().answers.plus(accesses, counts, isRemote); }
 
     /** The item's current run began or passed a milestone. */
     void changed(RunChange change) {
@@ -25,14 +32,15 @@ final class RunMilestones {
         accessesBefore = item.state().accesses() - change.run().length();
     }
 
-    /** Publishes the last run. */
-    void publish() {
+    /** Publishes the last run, if it has changed or if the ledger would otherwise fall behind. */
+void publish() {
+int milestone = item.tracked().answers.milestone();
+if (pending == null && milestone > publishedMilestone) { item.state().runAt("answers" + milestone).ifPresent(this::changed); }
+publishedMilestone = milestone;
         RunChange change = pending;
         if (change != null) {
             String cause = AnalyzerRecords.runCause(change.run(), accessesBefore);
-            item.results()
-                    .run(AnalyzerRecords.run(
-                            item.id(), change, item.home(), item.state().roundTripsPerAccess(), cause));
+            item.results().run(AnalyzerRecords.run(item, change, cause));
         }
         pending = null;
     }

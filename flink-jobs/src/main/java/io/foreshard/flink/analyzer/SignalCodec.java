@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
@@ -79,13 +81,13 @@ record SignalCodec() implements ValueCodec<Signal> {
         if (known) {
             out.writeInt(answers.timed());
             out.writeLong(answers.latencyMicros());
-            out.writeBoolean(answers.byLocalHome());
+            answers.counts().writeTo(out);
         }
     }
 
     private static AccessSegment readAnswers(AccessSegment segment, DataInputView in) throws IOException {
         return in.readBoolean()
-                ? segment.with(new AccessSegment.Answers(in.readInt(), in.readLong(), in.readBoolean()))
+                ? segment.with(new AccessSegment.Answers(in.readInt(), in.readLong(), AnswerCounts.readFrom(in)))
                 : segment;
     }
 }

@@ -1,5 +1,8 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerTally;
+import io.foreshard.core.mobility.AnswerCounts;
+
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.LastScore;
 import io.foreshard.core.window.UnlockedStreams;
@@ -17,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TrackedItem {
 
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
+
+/** Of the releases 0.2 and 0.3. */
+private static final int WITHOUT_ANSWERS = 2;
 
     /** Of release 0.1, without accesses that wait. */
     private static final int WITHOUT_PENDING = 1;
@@ -29,6 +35,8 @@ final class TrackedItem {
     /** Null before the first score. */
     @Nullable
     LastScore published;
+
+AnswerTally answers = AnswerTally.EMPTY;
 
     private List<AccessSegment> pending = new ArrayList<>(0);
 
@@ -74,8 +82,8 @@ final class TrackedItem {
         }
         out.writeInt(pending.size());
         for (AccessSegment segment : pending) {
-            segment.writeAfter("", out);
-        }
+            segment.writeAfter("", out); segment.answers().counts().writeTo(out); // the latencies of a backlog are not used
+} answers.writeTo(out);
         out.write(state.toBytes());
         return bytes.toByteArray();
     }
@@ -84,18 +92,19 @@ final class TrackedItem {
     static TrackedItem fromBytes(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes));
         int version = in.readByte();
-        if (version != VERSION && version != WITHOUT_PENDING) {
+        if (version < WITHOUT_PENDING || version > VERSION) {
             throw new IOException("tracked item of version " + version + ": expected at most " + VERSION
                     + "; resume with the release that wrote the savepoint, or a later one");
         }
         LastScore published = in.readBoolean() ? LastScore.read(in) : null;
-        int segments = version == VERSION ? in.readInt() : 0;
+        int segments = version > WITHOUT_PENDING ? in.readInt() : 0;
         List<AccessSegment> pending = new ArrayList<>(segments);
         for (int i = 0; i < segments; i++) {
-            pending.add(AccessSegment.readAfter("", in));
-        }
+            AccessSegment segment = AccessSegment.readAfter("", in);
+pending.add(version > WITHOUT_ANSWERS ? segment.with(new AccessSegment.Answers(0, 0, AnswerCounts.readFrom(in))) : segment); }
+AnswerTally answers = version > WITHOUT_ANSWERS ? AnswerTally.readFrom(in) : AnswerTally.EMPTY;
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readNBytes(in.available())), published);
-        item.pending = pending;
+        item.pending = pending; item.answers = answers;
         return item;
     }
 }

@@ -1,5 +1,9 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.placement.ledger.WaitingBook;
+import io.foreshard.core.placement.observations.RunObservation;
+import java.util.Set;
+
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -32,7 +36,7 @@ final class Ledger {
     private final ControlGroup controlGroup;
     private final Population population;
     private final PlannerMetrics metrics;
-    private final OptionalLong startMillis;
+    private final OptionalLong startMillis; private final Set<String> tableGroups;
 
     /**
      * @param population learns from it
@@ -46,12 +50,12 @@ final class Ledger {
         this.configured =
                 new RegionPrices(settings.topology(), settings.placement().moveCostRoundTrips());
         this.controlGroup = settings.controlGroup();
-        this.metrics = metrics;
+        this.metrics = metrics; this.tableGroups = settings.tableGroups();
     }
 
     /**
-     * Returns what is over now that the item has taken in a record. The stay that goes on is reported at its move and whenever its accesses have doubled,
-     * which keeps the entries few.
+     * Returns what is over now that the item has taken in a record. The stay that goes on is reported at its move, whenever its accesses have doubled, and
+     * at each milestone of its answers, which keeps the entries few.
      *
      * @param asked the region that the planner was moving the item to before the record came
      */
@@ -64,7 +68,7 @@ final class Ledger {
             skip(item, record, prices, now);
             return entries;
         }
-        long before = book.accesses();
+        long before = book.accesses(); String markBefore = markOf(item.waiting());
         if (!home.equals(book.home())) {
             entries.add(arrive(item, record, asked.equals(Optional.of(home)), prices, now));
         }
@@ -78,20 +82,33 @@ final class Ledger {
             item.moved(true);
         }
         if (record.value() instanceof AccessRun run) {
-            book.observe(Observations.of(run), prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
-        }
-        if (!entries.isEmpty() || origin.isPresent() || corrected || Long.highestOneBit(book.accesses()) > before) {
-            Stay open = book.open(prices, now);
-            entries.add(entry(item, open)
+            RunObservation seen = Observations.of(run);
+book.observe(seen, prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
+bookAnswers(item, seen);
+} else if (record.value() instanceof MigrationEvent event && event.getState() == MigrationState.COMMITTED && originOfMoveTo(home, record).isPresent()) {
+item.waiting().moved(event.getBytes());
+}
+String mark = markOf(item.waiting());
+boolean hasGrown = Long.highestOneBit(book.accesses()) > before || !mark.equals(markBefore);
+        if (!entries.isEmpty() || origin.isPresent() || corrected || hasGrown) {
+            Stay open = item.waiting().withoutCachedReads(book.open(prices, now), prices);
+            entries.add(entry(item, open, prices)
                     .setId("o:" + idOf(item, open) + ':' + home + ':' + open.accesses() + (open.moved() ? ":moved" : "")
-                            + (corrected ? ":planned" : ""))
+                            + (corrected ? ":planned" : "") + mark)
                     .setKind(LedgerKind.OPEN_STAY)
                     .build());
         }
         return entries;
     }
 
-    /** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
+    /** Returns the part of an open stay's id that changes when its waiting or its bytes are worth another entry. */
+private static String markOf(WaitingBook waiting) { return ":" + waiting.milestone() + ":" + waiting.movedBytes(); }
+
+private void bookAnswers(PlannedItem item, RunObservation run) {
+item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMillis.orElse(Long.MIN_VALUE));
+}
+
+/** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
     private static boolean hasMovedWithItsCustomer(PlannedItem item, PlannerRecord record) {
         return record.value() instanceof MigrationEvent event
                 && event.getState() == MigrationState.COMMITTED
@@ -127,7 +144,7 @@ final class Ledger {
             item.forgetMove();
         }
         if (record.value() instanceof AccessRun run) {
-            book.skip(Observations.of(run));
+            RunObservation seen = Observations.of(run); book.skip(seen); bookAnswers(item, seen);
         }
     }
 
@@ -161,22 +178,30 @@ final class Ledger {
         return topology.regionOf(new PartitionId(event.getSourcePartition())).filter(source -> !source.equals(home));
     }
 
-    private LedgerEntry ended(PlannedItem item, Stay stay, RegionPrices prices) {
-        metrics.book(stay);
-        population.learn(stay, prices);
-        return entry(item, stay)
-                .setId("s:" + idOf(item, stay))
-                .setKind(LedgerKind.STAY)
-                .build();
-    }
+    /** A prediction counts all accesses, so it is compared with a saving that does so too. That one is not published. */
+private LedgerEntry ended(PlannedItem item, Stay ofAllAccesses, RegionPrices prices) {
+population.learn(ofAllAccesses, prices);
+Stay stay = item.waiting().withoutCachedReads(ofAllAccesses, prices);
+metrics.book(stay);
+LedgerEntry entry = entry(item, stay, prices).setId("s:" + idOf(item, stay)).setKind(LedgerKind.STAY).build();
+item.waiting().close(stay, item.wasImposed());
+return entry;
+}
+
+/** A page takes several round trips, as measured. A key takes one, and its measured latency mostly shows a cold or busy machine. */
+private double waitingUnitMillis(ItemId item, RegionPrices prices) {
+return item.itemId().equals(ItemId.WHOLE_CUSTOMER) || tableGroups.contains(item.itemId()) ? prices.unitMillis() : prices.meanRoundTripMillis();
+}
 
     private static String idOf(PlannedItem item, Stay stay) {
         return item.placement().item().key() + ':' + stay.begin().toEpochMilli();
     }
 
-    private LedgerEntry.Builder entry(PlannedItem item, Stay stay) {
-        ItemId id = item.placement().item();
-        return LedgerEntry.newBuilder()
+    private LedgerEntry.Builder entry(PlannedItem item, Stay stay, RegionPrices prices) {
+ItemId id = item.placement().item();
+LedgerEntry.Builder entry = LedgerEntry.newBuilder().setBytes(item.waiting().movedBytes());
+item.waiting().of(stay, item.wasImposed(), prices, waitingUnitMillis(id, prices)).ifPresent(waiting -> entry.setWaitedMillis(waiting.waitedMillis()).setSavedByMovesMillis(waiting.savedByMovesMillis()).setSavedByCopiesMillis(waiting.savedByCopiesMillis()));
+return entry
                 .setCustomerId(id.customerId())
                 .setItemId(id.itemId())
                 .setRegion(stay.home().name())

@@ -1,5 +1,12 @@
 package io.foreshard.flink.planner;
 
+import java.util.Map;
+import io.foreshard.core.mobility.AnswerTally;
+import java.util.HashMap;
+
+import io.foreshard.schemas.ItemAnswers;
+import io.foreshard.schemas.RegionAnswers;
+
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -64,8 +71,16 @@ final class Observations {
                 Instant.ofEpochMilli(Math.max(run.getStart(), run.getLastAccess())),
                 Math.max(1, run.getLength()),
                 previous(run.getPrevious()),
-                run.getRoundTripsPerAccess());
-    }
+                run.getRoundTripsPerAccess(), answers(run.getAnswers())); }
+
+private static AnswerTally answers(@Nullable ItemAnswers answers) {
+if (answers == null) { return AnswerTally.EMPTY; }
+Map<Region, AnswerTally.Row> rows = new HashMap<>();
+for (RegionAnswers row : answers.getRegions()) {
+rows.put(new Region(row.getRegion()), new AnswerTally.Row(row.getAccesses(), row.getUncached(), row.getRemote(), row.getSpared(), row.getReadsInRow()));
+}
+return new AnswerTally(answers.getSince(), answers.getLastNeed(), answers.getReported(), rows);
+}
 
     private static RunObservation.@Nullable PreviousRun previous(@Nullable PreviousRun previous) {
         return previous == null

@@ -1,5 +1,7 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.placement.ledger.WaitingBook;
+
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.ledger.StayBook;
@@ -18,7 +20,10 @@ import java.util.Optional;
  */
 final class PlannedItem {
 
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
+
+/** The version of release 0.3. */
+private static final int WITHOUT_WAITING = 4;
 
     /** The version of release 0.2, which does not say when and by whom the item was moved. */
     private static final int WITHOUT_MOVE = 3;
@@ -33,7 +38,7 @@ final class PlannedItem {
 
     private final ItemPlacement placement;
     private final StayBook book;
-    private long nowMillis;
+    private WaitingBook waiting = new WaitingBook(); private long nowMillis;
     private long newsMillis;
     private long tickMillis = NO_TICK;
     private String requestId = NO_REQUEST;
@@ -61,7 +66,9 @@ final class PlannedItem {
         return book;
     }
 
-    /** Event time of the item, which never goes back. */
+    WaitingBook waiting() { return waiting; }
+
+/** Event time of the item, which never goes back. */
     Instant advance(long eventMillis) {
         nowMillis = Math.max(nowMillis, eventMillis);
         return Instant.ofEpochMilli(nowMillis);
@@ -157,7 +164,7 @@ final class PlannedItem {
         out.writeDouble(predictedMillis);
         out.writeLong(movedAtMillis);
         out.writeBoolean(imposed);
-        book.writeTo(out);
+        book.writeTo(out); waiting.writeTo(out);
         out.write(placement.toBytes());
         return bytes.toByteArray();
     }
@@ -176,10 +183,10 @@ final class PlannedItem {
             double predicted = in.readDouble();
             long movedAt = version > WITHOUT_MOVE ? in.readLong() : NOT_MOVED;
             boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
-            StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST);
+            StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST); WaitingBook waiting = version > WITHOUT_WAITING ? WaitingBook.readFrom(in) : new WaitingBook();
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));
-            item.newsMillis = news;
+            item.waiting = waiting; item.newsMillis = news;
             item.tickMillis = tick;
             item.requestId = request;
             item.predictedMillis = predicted;

@@ -1,5 +1,7 @@
 package io.foreshard.flink.planner;
 
+import java.util.Set;
+
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PlannerConfiguration;
 import io.foreshard.core.ControlGroup;
@@ -25,7 +27,7 @@ record PlannerSettings(
         Duration catchUpBound,
         Duration itemTimeToLive,
         int maximumItems,
-        Duration migrationTime)
+        Duration migrationTime, Set<String> tableGroups)
         implements Serializable {
 
     static PlannerSettings of(ForeshardConfiguration configuration) {
@@ -37,7 +39,7 @@ record PlannerSettings(
                 configuration.analyzer().catchUpBound(),
                 configuration.analyzer().stateTimeToLive(),
                 configuration.analyzer().maximumItemsPerCustomer(),
-                configuration.executor().migrationDeadline());
+                configuration.executor().migrationDeadline(), Set.copyOf(configuration.tables().keySet()));
     }
 
     PlacementSettings placement() {

@@ -1,5 +1,7 @@
 package io.foreshard.flink.topics;
 
+import io.foreshard.schemas.codec.CopyHeader;
+
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.flink.wire.Incoming;
@@ -88,7 +90,7 @@ public final class RecordDeserialization<T extends SpecificRecord>
             } else {
                 out.collect(new Incoming<>(
                         new Received<>(
-                                origin, kafka.key(), decoded.orElseThrow(), TimeToLiveHeader.read(kafka.headers())),
+                                origin, kafka.key(), decoded.orElseThrow(), TimeToLiveHeader.read(kafka.headers()), CopyHeader.read(kafka.headers())),
                         accepted ? null : kafka.value(),
                         null,
                         regionOrNull));

@@ -1,5 +1,7 @@
 package io.foreshard.flink.wire;
 
+import io.foreshard.schemas.codec.CopyHeader;
+
 import io.foreshard.schemas.codec.TimeToLiveHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +17,13 @@ public record Received<T>(
         Origin origin,
         byte @Nullable [] keyOrNull,
         @Nullable T valueOrNull,
-        long timeToLiveMillis) {
+        long timeToLiveMillis, CopyHeader copy) {
 
     private static final Origin NOWHERE = new Origin("", -1, -1, -1);
 
     /** A record without headers. */
     public Received(Origin origin, byte @Nullable [] keyOrNull, @Nullable T valueOrNull) {
-        this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED);
+        this(origin, keyOrNull, valueOrNull, TimeToLiveHeader.UNLIMITED, CopyHeader.NONE);
     }
 
     /** No record: it follows the last one of a batch, see {@code BatchedSource}. */

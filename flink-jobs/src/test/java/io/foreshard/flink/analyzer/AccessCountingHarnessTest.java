@@ -1,5 +1,8 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+import io.foreshard.schemas.codec.CopyHeader;
+
 import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -121,7 +124,7 @@ class AccessCountingHarnessTest {
                         "anna",
                         "cart",
                         List.of(new AccessSegment(
-                                EUROPE, 10, 10, 3, 0, 3, 0, new AccessSegment.Answers(2, 800, false))))),
+                                EUROPE, 10, 10, 3, 0, 3, 0, new AccessSegment.Answers(2, 800, new AnswerCounts(1, 0, 0, 1, 0)))))),
                 harness.extractOutputValues());
     }
 
@@ -131,7 +134,7 @@ class AccessCountingHarnessTest {
             AccessEvent event =
                     new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
             harness.processElement(new StreamRecord<>(
-                    new Received<>(new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1])));
+                    new Received<>(new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE)));
         }
         endBatch();
         assertEquals(0, ((Signal.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());

@@ -1,5 +1,12 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.schemas.AccessEvent;
+import io.foreshard.schemas.codec.CopyHeader;
+import io.foreshard.schemas.codec.TimeToLiveHeader;
+import io.foreshard.flink.wire.Received;
+
+import io.foreshard.flink.wire.Origin;
+
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.RecordType;
@@ -112,7 +119,14 @@ public final class AnalysisHarness implements AutoCloseable {
         return this;
     }
 
-    /** Accesses that were counted together. */
+    /** An access as a sidecar logs it. */
+public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
+var received = new Received<>(new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy);
+harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
+return this;
+}
+
+/** Accesses that were counted together. */
     AnalysisHarness accesses(String customer, String item, AccessSegment... segments) throws Exception {
         harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, List.of(segments))));
         return this;

@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+
 import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.ASIA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
@@ -99,7 +101,7 @@ class ItemAnalysisHarnessTest {
     @Test
     void aFirstWriteThatOvertakesTheEntryOfItsHomeIsNotTakenForRemote() throws Exception {
         try (AnalysisHarness analysis = AnalysisHarness.open(ON_TIME)) {
-            AccessSegment.Answers local = new AccessSegment.Answers(0, 0, true);
+            AccessSegment.Answers local = new AccessSegment.Answers(0, 0, new AnswerCounts(0, 0, 1, 0, 0));
             analysis.accesses("anna", "cart", new AccessSegment(ASIA, START, START, 0, 1, 0, 0, local));
             assertEquals(List.of(), analysis.runs());
             assertEquals(List.of(), analysis.scores());
@@ -132,12 +134,12 @@ class ItemAnalysisHarnessTest {
                     "anna",
                     "cart",
                     new AccessSegment(
-                            AMERICA, START, START, 9, 0, 0, 0, new AccessSegment.Answers(9, 9 * 5_000, true)));
+                            AMERICA, START, START, 9, 0, 0, 0, new AccessSegment.Answers(9, 9 * 5_000, new AnswerCounts(0, 0, 9, 0, 0))));
             analysis.accesses(
                     "anna",
                     "cart",
                     new AccessSegment(
-                            ASIA, START, START, 9, 0, 0, 9, new AccessSegment.Answers(9, 9 * 1_005_000, false)));
+                            ASIA, START, START, 9, 0, 0, 9, new AccessSegment.Answers(9, 9 * 1_005_000, new AnswerCounts(0, 0, 0, 9, 0))));
 
             assertEquals(1, analysis.runs().get(0).getRoundTripsPerAccess());
             assertEquals((9 * 5 + 1) / 10.0, analysis.runs().get(1).getRoundTripsPerAccess(), 1e-4);

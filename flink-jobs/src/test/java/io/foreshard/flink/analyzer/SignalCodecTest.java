@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.core.mobility.AnswerCounts;
+
 import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +21,7 @@ class SignalCodecTest {
                 List.of(
                         new AccessSegment(EUROPE, 1, 2, 3, 4, 5, 6),
                         new AccessSegment(EUROPE, 7, 8, 9, 10, 11, 12),
-                        new AccessSegment(AMERICA, 13, 14, 15, 16, 17, 18, new AccessSegment.Answers(25, 26, true)),
+                        new AccessSegment(AMERICA, 13, 14, 15, 16, 17, 18, new AccessSegment.Answers(25, 26, new AnswerCounts(1, 2, 3, 4, 5))),
                         new AccessSegment(EUROPE, 19, 20, 21, 22, 23, 24)));
         DataOutputSerializer out = new DataOutputSerializer(64);
         new SignalCodec().write(sent, out);

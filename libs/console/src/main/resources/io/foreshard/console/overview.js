@@ -5,7 +5,7 @@ import {followHistory, get} from './api.js';
 import {h} from './dom.js';
 import {flowPicture} from './flows.js';
 import {bytes, capitalized, clock, count, duration, plural, prose, rounded, sentence, words} from './format.js';
-import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, sentences, table, tile, time} from './parts.js';
+import {badge, card, controls, empty, itemLink, loaded, outcome, place, route, table, tile, time} from './parts.js';
 
 const FEED_ROWS = 7;
 const ACTIVE_MILLIS = 20_000;
@@ -42,15 +42,15 @@ const perAccess = (group, sum) => group?.accesses > 0 ? group[sum] / group.acces
 
 function tiles(overview) {
   const {treated, control} = overview?.benefit ?? {};
-  const total = field => overview.flows.reduce((sum, flow) => sum + flow[field], 0);
-  const waiting = group => perAccess(group, 'costMillis') === null ? '–' : duration(perAccess(group, 'costMillis'));
+  const moves = overview?.flows.reduce((sum, flow) => sum + flow.moves, 0);
+  const waiting = group => group?.accesses > 0 ? duration(perAccess(group, 'waitedMillis')) : '–';
   const local = group => group?.accesses > 0 ? `${count(100 * (1 - perAccess(group, 'remoteAccesses')))} %` : '–';
   const beside = text => control?.accesses > 0 ? `control group: ${text}` : 'no control group yet';
   return [
-    tile('Moves', overview ? count(total('moves')) : '–', overview ? `${bytes(total('bytes'))} copied` : null),
+    tile('Moves', overview ? count(moves) : '–', overview && `since ${clock(overview.flowsSince)}`),
     tile('Accesses near their data', local(treated), overview && beside(local(control))),
     tile('Waiting per access', waiting(treated), overview && beside(waiting(control))),
-    tile('Waiting saved', treated?.accesses > 0 ? duration(treated.savedMillis) : '–', treated?.accesses > 0 && `${duration(treated.predictedMillis)} predicted`),
+    tile('Waiting saved', treated?.accesses > 0 ? duration(treated.savedByMovesMillis + treated.savedByCopiesMillis) : '–', treated?.accesses > 0 && 'by moves and copies'),
   ];
 }
 
@@ -74,10 +74,14 @@ function benefit(ledger) {
   if (!ledger) {
     return empty('The ledger cannot be read.');
   }
+  const {treated, control} = ledger;
+  const means = [
+    {name: 'Moves', saved: treated.savedByMovesMillis, sent: treated.movedBytes},
+    {name: 'Copies', saved: treated.savedByCopiesMillis, sent: ledger.copiedBytes},
+  ];
   const bars = [
-    ['Control group', 'never moved', perAccess(ledger.control, 'costMillis'), ''],
-    ['With Foreshard', plural(ledger.treated.items, 'item'), perAccess(ledger.treated, 'costMillis'), 'accent'],
-    ['Perfect foresight', 'the same items', perAccess(ledger.treated, 'leastMillis'), 'outline'],
+    ['Control group', 'never moved', perAccess(control, 'waitedMillis'), ''],
+    ['With Foreshard', plural(treated.items, 'item'), perAccess(treated, 'waitedMillis'), 'accent'],
   ].filter(([, , millis]) => millis !== null);
   const longest = Math.max(1e-9, ...bars.map(([, , millis]) => millis));
   return [
@@ -85,7 +89,13 @@ function benefit(ledger) {
       h('div', {}, label, h('div', {class: 'soft small'}, note)),
       h('div', {class: 'track'}, h('div', {class: `fill ${kind}`, style: `width: ${100 * millis / longest}%`})),
       h('strong', {}, duration(millis)))),
-    h('div', {class: 'soft'}, sentences(ledger.sentences)),
+    table([
+      ['By', one => one.name, 'name'],
+      ['Waiting saved', one => duration(one.saved), 'number'],
+      ['Sent between regions', one => bytes(one.sent), 'number'],
+    ], means, one => one.name),
+    ledger.advisedMoves > 0 && h('p', {class: 'soft'},
+      `The planner has advised ${plural(ledger.advisedMoves, 'move')} with a predicted saving of ${duration(ledger.advisedSavingMillis)}.`),
   ];
 }
 

@@ -51,7 +51,7 @@ record DemoEvidence(
                 to.fetched() - from.fetched(),
                 to.hits() - from.hits(),
                 to.beforeFirstAccess() - from.beforeFirstAccess(),
-                to.wasted() - from.wasted());
+                to.wasted() - from.wasted(), to.refreshed() - from.refreshed());
     }
 
     /** What was counted over the last half. */
@@ -70,6 +70,6 @@ record DemoEvidence(
 
     private Prefetch at(long eventMillis) {
         Map.Entry<Long, Prefetch> latest = prefetches.floorEntry(eventMillis);
-        return latest == null ? new Prefetch(0, 0, 0, 0) : latest.getValue();
+        return latest == null ? new Prefetch(0, 0, 0, 0, 0) : latest.getValue();
     }
 }

@@ -36,8 +36,8 @@ import java.util.stream.Stream;
  * Counts what the placement of some customers' data brought over the last half of the run, and what other placements would have brought.
  *
  * <p>All placements are counted by one method, from the accesses that were really sent. An access waits for another region if no cached copy answers it and
- * either its item's home is elsewhere or the item has just moved. Foreshard's moves are the real ones; its prefetches count as traffic, but get no credit.
- * Immutable.
+ * either its item's home is elsewhere or the item has just moved. Foreshard's moves and copies are the real ones: a read that its client got in less than
+ * half a round trip has not waited. Prefetches and refreshes count as traffic. Immutable.
  */
 final class Placements {
 
@@ -97,14 +97,17 @@ final class Placements {
         findCached();
     }
 
-    private boolean isSlow(Observation seen) {
+    private boolean isSlow(Observation seen) { return roundTrips(seen) >= 1; }
+
+/** Returns the latency as a multiple of the round trip to the nearest other region. */
+private double roundTrips(Observation seen) {
         Region here = seen.access().region();
         double shortestRoundTrip = topology.regions().stream()
                 .filter(other -> !other.equals(here))
                 .mapToDouble(other -> topology.roundTripMillis(here, other))
                 .min()
                 .orElse(0);
-        return seen.latencyNanos() >= shortestRoundTrip * NANOS_PER_MILLI;
+        return seen.latencyNanos() / (shortestRoundTrip * NANOS_PER_MILLI);
     }
 
     /**
@@ -128,13 +131,13 @@ final class Placements {
     /** The run itself. */
     Placement measured() {
         Traffic traffic = run();
-        long prefetched = evidence.latePrefetches().fetched();
+        long prefetched = evidence.latePrefetches().fetched() + evidence.latePrefetches().refreshed();
         double bytes = prefetched * sizes.values().stream().collect(Collectors.averagingDouble(size -> size));
         return traffic.sum(prefetched, bytes, meanUsd(bytes));
     }
 
     private Traffic run() {
-        Traffic traffic = new Traffic();
+        Traffic traffic = new Traffic(); if (rules.heldMillis() > 0) { observations.stream().filter(seen -> seen.answered() && !seen.access().isWrite() && roundTrips(seen) < 0.5).forEach(seen -> traffic.spared.add(seen.access())); }
         Deque<MoveObserved> moves = new ArrayDeque<>(committed());
         for (Access access : accesses) {
             while (!moves.isEmpty() && moves.element().committedEventMillis() <= access.timestampMillis()) {
@@ -277,7 +280,10 @@ final class Placements {
         /** The accesses of the whole run that waited for another region. */
         private final Set<Access> waited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-        private long served;
+        /** The reads that are known to have been answered within their region. */
+private final Set<Access> spared = Collections.newSetFromMap(new IdentityHashMap<>());
+
+private long served;
         private long paid;
         private long reads;
         private long moves;
@@ -302,7 +308,7 @@ final class Placements {
         @Override
         protected void countAccess(Access access, Region home) {
             boolean paused = access.timestampMillis() < pausedUntil.getOrDefault(access.item(), Long.MIN_VALUE);
-            boolean waits = !cached.contains(access) && (paused || !home.equals(access.region()));
+            boolean waits = !cached.contains(access) && !spared.contains(access) && (paused || !home.equals(access.region()));
             if (waits) {
                 waited.add(access);
             }

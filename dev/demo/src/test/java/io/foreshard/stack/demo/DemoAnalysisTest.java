@@ -78,7 +78,7 @@ class DemoAnalysisTest {
                 foreshard_prefetch_hits_total 4.0
                 foreshard_prefetch_fetched_items_total{region="eu"} 7
                 """;
-        assertEquals(new Prefetch(14, 8, 0, 0), PrefetchSampler.sum(List.of(page, page)));
+        assertEquals(new Prefetch(14, 8, 0, 0, 0), PrefetchSampler.sum(List.of(page, page)));
     }
 
     private DemoResult result(DemoResult.Load load) {
@@ -97,7 +97,7 @@ class DemoAnalysisTest {
                 analysis.migrations(),
                 new Writes(10, 0, 0, 0),
                 new Owners(5, 0),
-                new DemoResult.Prefetch(3, 2, 1, 0),
+                new DemoResult.Prefetch(3, 2, 1, 0, 0),
                 new DemoResult.Activity(40, 7, 6, 5, 4),
                 analysis.whole(),
                 List.of(new DemoResult.Compared(
@@ -144,7 +144,7 @@ class DemoAnalysisTest {
 
     @Test
     void theEvidenceOfTablesLeavesOtherItemsAndPrefetchesOut() {
-        NavigableMap<Long, Prefetch> prefetches = new TreeMap<>(Map.of(90_000L, new Prefetch(5, 4, 2, 1)));
+        NavigableMap<Long, Prefetch> prefetches = new TreeMap<>(Map.of(90_000L, new Prefetch(5, 4, 2, 1, 0)));
         DemoEvidence all = new DemoEvidence(1, 0, 100_000, served, seen, List.of(move("COOLDOWN", "", 10)), prefetches);
         assertEquals(new DemoEvidence(1, 0, 100_000, served, seen, all.moves(), new TreeMap<>()), all.ofTables("i"));
         assertEquals(
@@ -154,7 +154,7 @@ class DemoAnalysisTest {
 
     private DemoAnalysis analysis(List<MoveObserved> moves) {
         NavigableMap<Long, Prefetch> prefetches =
-                new TreeMap<>(Map.of(0L, new Prefetch(1, 1, 1, 0), 90_000L, new Prefetch(5, 4, 2, 1)));
+                new TreeMap<>(Map.of(0L, new Prefetch(1, 1, 1, 0, 0), 90_000L, new Prefetch(5, 4, 2, 1, 0)));
         return new DemoAnalysis(new DemoEvidence(1, 0, 100_000, served, seen, moves, prefetches), CONTROL);
     }
 

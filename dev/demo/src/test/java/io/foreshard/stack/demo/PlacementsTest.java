@@ -28,7 +28,7 @@ class PlacementsTest {
 
     private final List<Observation> seen = new ArrayList<>();
     private final List<ServedAccess> served = new ArrayList<>();
-    private final Placements placements;
+    private final Placements placements; private final DemoEvidence evidence; private final Placements.Rules rules;
 
     PlacementsTest() {
         access(0, A, false, 5);
@@ -44,15 +44,12 @@ class PlacementsTest {
                 new MoveObserved(other, "b", "COOLDOWN", "", 60, 10, 60_000),
                 new MoveObserved(other, "a", "COOLDOWN", "", 70, 20, 0));
         NavigableMap<Long, Prefetch> prefetches =
-                new TreeMap<>(Map.of(0L, new Prefetch(3, 0, 0, 0), 300L, new Prefetch(5, 1, 0, 1)));
+                new TreeMap<>(Map.of(0L, new Prefetch(3, 0, 0, 0, 0), 300L, new Prefetch(5, 1, 0, 1, 0)));
         Topology topology = new Topology(
                 List.of(A, B),
                 Map.of(A, Map.of(B, Duration.ofMillis(100))),
                 Map.of(new PartitionId("a-1"), A, new PartitionId("b-1"), B));
-        placements = new Placements(
-                new DemoEvidence(1, 0, 0, served, seen, moves, prefetches),
-                new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5, 1),
-                "c"::equals);
+        evidence = new DemoEvidence(1, 0, 0, served, seen, moves, prefetches); rules = new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5, 1); placements = new Placements(evidence, rules, "c"::equals);
     }
 
     /** The accesses at 100 and 120 come before the move, the one at 200 in its pause, and the one at 300 from the old region. */
@@ -90,7 +87,14 @@ class PlacementsTest {
         check(1, 1, 1, 100 + 100, placements.optimum());
     }
 
-    private static void check(int paid, long moves, long reads, long bytes, Placement found) {
+    @Test
+void aDistantReadThatACopyHasAnsweredHasNotWaited() {
+access(400, A, false, 2);
+Placements withCopy = new Placements(evidence, rules, "c"::equals);
+assertEquals(4 / 7.0, withCopy.measured().paidRoundTripShare(), 1e-9);
+}
+
+private static void check(int paid, long moves, long reads, long bytes, Placement found) {
         assertEquals(paid / 6.0, found.paidRoundTripShare(), 1e-9);
         assertEquals(moves, found.moves());
         assertEquals(reads, found.crossRegionReads());

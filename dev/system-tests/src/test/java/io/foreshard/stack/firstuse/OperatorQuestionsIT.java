@@ -55,7 +55,7 @@ import redis.clients.jedis.Jedis;
  * Each question goes to the command line and to the API. The tests build on each other, because a move has to happen before it can be asked about.
  *
  * <p>A customer stays for every reason that docs/operations/questions.md lists. PROBATION is left to the planner's own tests: it is no reason to stay, but a move ahead of
- * demand, which needs days of history.
+ * demand, which needs days of history. COPIES is in {@link RealTrafficIT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -47,12 +47,13 @@ final class AdaptiveDecider implements PlacementDecider {
         this.intake = new RunIntake(prices, settings.moveCostPerMiB(), population);
         this.proposals = new Proposals(
                 gate, new BenefitEstimator(settings.benefitConfidence(), population), population.firstVisits);
-        this.prefetches = new Prefetches(gate);
+        this.prefetches = new Prefetches(gate, population.hints);
     }
 
     @Override
     public List<PlacementDecision> onRun(ItemPlacement item, RunObservation run, Instant now) {
-        boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
+        item.hints.accessed(run.region(), run.start().toEpochMilli());
+boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
         makeUpTicks(item, (begins ? run.start() : run.lastAccess()).toEpochMilli());
         return intake.take(item, run, now.toEpochMilli()) ? consider(item, MoveTrigger.RUN, now) : List.of();
     }
@@ -74,7 +75,9 @@ final class AdaptiveDecider implements PlacementDecider {
                 .regionOf(home.partition())
                 .map(region -> item.moves.millisUnderWay(region, now.toEpochMilli()))
                 .orElse(OptionalLong.empty());
-        if (gate.takeHome(item, home, now)) {
+        boolean asked = item.pendingTarget(now).isPresent();
+if (gate.takeHome(item, home, now)) {
+if (asked) { item.need.moved(now.toEpochMilli()); }
             took.ifPresent(intake.experience(item)::bookMove);
             item.virtual.moved(item.homeIndex(), now.toEpochMilli(), intake.prices(item));
         }

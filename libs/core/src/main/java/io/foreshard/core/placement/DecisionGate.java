@@ -19,8 +19,7 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
             return refusal;
         }
         long coolUntil = item.moves.coolUntil();
-        if (now.toEpochMilli() >= coolUntil) {
-            return Optional.empty();
+        if (now.toEpochMilli() >= coolUntil) { return item.need.obstacle(target);
         }
         String why = item.moves.hasFailed()
                 ? "the last move was refused or aborted, and the next attempt waits"

@@ -35,7 +35,9 @@ public final class ItemPlacement {
 
     public static final long NEVER = Long.MIN_VALUE / 4;
 
-    private static final int VERSION = 7;
+    private static final int VERSION = 8;
+
+private static final int WITHOUT_COPIES = 7;
 
     /** The version of release 0.3. */
     private static final int WITH_FOURTEEN_RULES = 6;
@@ -53,7 +55,9 @@ public final class ItemPlacement {
     public final RunProgress run = new RunProgress();
     final ItemPrice price = new ItemPrice();
     final MoveState moves = new MoveState();
-    final StayReasons reasons = new StayReasons();
+    final HomeNeed need = new HomeNeed();
+final ItemHints hints = new ItemHints();
+final StayReasons reasons = new StayReasons();
     final Timetable timetable = new Timetable();
     final DwellTable dwell = new DwellTable();
     final LearnedRule learned = new LearnedRule();
@@ -215,7 +219,7 @@ public final class ItemPlacement {
         out.writeLong(lookAgainMillis);
         dwell.writeTo(out);
         learned.writeTo(out);
-        out.writeLong(quietUntil);
+        out.writeLong(quietUntil); need.writeTo(out); hints.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are cut off or of an unknown version */
@@ -234,11 +238,11 @@ public final class ItemPlacement {
         if (released) {
             placement.readReleasedDecisions(in);
         } else {
-            placement.readDecisions(in, version == VERSION ? StoredRules.CURRENT : StoredRules.FOURTEEN);
+            placement.readDecisions(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
         }
         placement.dwell.readFrom(in);
         placement.learned.readFrom(in, released);
-        placement.quietUntil = in.readLong();
+        placement.quietUntil = in.readLong(); if (version > WITHOUT_COPIES) { placement.need.readFrom(in); placement.hints.readFrom(in); }
         return placement;
     }
 

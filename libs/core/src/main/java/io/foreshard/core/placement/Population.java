@@ -27,7 +27,9 @@ public final class Population {
     /** What older runs keep of their weight with every new run of any item. */
     static final double RUN_FADE = 0.9999;
 
-    private static final int VERSION = 8;
+    private static final int VERSION = 9;
+
+private static final int WITHOUT_HINTS = 8;
 
     /** The version of release 0.3, which had fourteen rules and knew nothing of first visits. */
     private static final int WITH_FOURTEEN_RULES = 7;
@@ -36,7 +38,7 @@ public final class Population {
     private static final int WITH_ONE_TRUST = 5;
 
     final DwellTable dwell = new DwellTable();
-    final FirstVisits firstVisits = new FirstVisits();
+    final FirstVisits firstVisits = new FirstVisits(); final HintOutcomes hints = new HintOutcomes();
     private final SortedMap<Integer, Experience> byPriceClass = new TreeMap<>();
     private final BenefitTrust trust = new BenefitTrust();
 
@@ -60,7 +62,7 @@ public final class Population {
                 (priceClass, experience) -> experienceOf(priceClass).add(experience));
         dwell.addAll(other.dwell);
         trust.add(other.trust);
-        firstVisits.add(other.firstVisits);
+        firstVisits.add(other.firstVisits); hints.add(other.hints);
     }
 
     public byte[] toBytes() {
@@ -75,7 +77,7 @@ public final class Population {
         }
         dwell.writeTo(out);
         trust.writeTo(out);
-        firstVisits.writeTo(out);
+        firstVisits.writeTo(out); hints.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are not of a known version */
@@ -89,7 +91,7 @@ public final class Population {
             for (int left = in.readUnsignedByte(); left > 0; left--) {
                 population
                         .experienceOf(in.readByte())
-                        .readFrom(in, version == VERSION ? StoredRules.CURRENT : StoredRules.FOURTEEN);
+                        .readFrom(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
             }
             population.dwell.readFrom(in);
         } else {
@@ -100,9 +102,7 @@ public final class Population {
             new FadingRidge(MoveFeatures.COUNT).readFrom(in); // the retired regression for moves between accesses
         }
         population.trust.readFrom(in, version != WITH_ONE_TRUST);
-        if (version == VERSION) {
-            population.firstVisits.readFrom(in);
-        }
+        if (version > WITH_FOURTEEN_RULES) { population.firstVisits.readFrom(in); } if (version > WITHOUT_HINTS) { population.hints.readFrom(in); }
         return population;
     }
 }

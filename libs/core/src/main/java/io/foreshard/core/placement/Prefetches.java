@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Decides which region's cache gets a hint about an item that does not move there. */
-record Prefetches(DecisionGate gate) {
+record Prefetches(DecisionGate gate, HintOutcomes outcomes) {
 
-    /** The lowest probability of an access that {@link io.foreshard.core.prefetch.FetchValue} can find worth a fetch. */
+    /** The lowest probability of an access that {@link io.foreshard.core.prefetch.FetchValue} can find worth a fetch. Bursts only lower it. */
     private static final double MIN_PROBABILITY = 0.47;
 
     /**
@@ -18,7 +18,8 @@ record Prefetches(DecisionGate gate) {
      * @param fromMillis the event time from which a copy could be there
      */
     Optional<Prefetch> decide(ItemPlacement item, long fromMillis, long nowMillis) {
-        Duration timeToLive = gate.settings().prefetchTimeToLive();
+        item.hints.settle(outcomes, nowMillis);
+Duration timeToLive = gate.settings().prefetchTimeToLive();
         long until = fromMillis + timeToLive.toMillis();
         Region best = item.homeRegion();
         double most = 0;
@@ -33,11 +34,10 @@ record Prefetches(DecisionGate gate) {
                 most = expected;
             }
         }
-        double probability = 1 - Math.exp(-most);
-        if (probability < MIN_PROBABILITY || item.moves.hinted(best, nowMillis) || !gate.allowsPrefetch(item, best)) {
+        double ifIndependent = 1 - Math.exp(-most); if (ifIndependent < MIN_PROBABILITY || item.moves.hinted(best, nowMillis) || !gate.allowsPrefetch(item, best)) {
             return Optional.empty();
         }
-        item.moves.hint(best, until);
+        item.moves.hint(best, until); item.hints.watch(best, fromMillis, until); double probability = outcomes.probability(item.hints.group(), ifIndependent);
         String reason = "accesses from " + best + " are expected with probability " + Numbers.percent(probability);
         return Optional.of(
                 new Prefetch(item.item(), best, Instant.ofEpochMilli(fromMillis), probability, timeToLive, reason));

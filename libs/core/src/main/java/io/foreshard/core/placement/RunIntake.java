@@ -36,7 +36,8 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (progress.hasPassed(start, last)) {
             return false;
         }
-        item.price.measureAccess(run.roundTripsPerAccess());
+        item.need.observe(run.answers());
+item.price.measureAccess(run.roundTripsPerAccess());
         reclassify(item);
         long delayMillis = delayMillis(last, nowMillis);
         run.previous().ifPresent(previous -> finish(item, previous, nowMillis, delayMillis));
@@ -147,6 +148,6 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         return AccessCosts.of(
                 item.regions,
                 item.prices(configured, moveCostPerMiB),
-                experience(item).moveMillis());
+                experience(item).moveMillis()).freeFrom(region -> item.need.onlyReads(item.regions.region(region)));
     }
 }

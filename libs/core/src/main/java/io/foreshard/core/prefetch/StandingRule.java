@@ -44,7 +44,10 @@ public record StandingRule(
         return endMillis > nowMillis + SHORT_LIFE_MILLIS;
     }
 
-    public boolean keeps(long lastUseMillis, long nowMillis) {
+    /** Returns whether a value is small enough. One large value must not displace all others. */
+public boolean fits(long valueBytes) { return valueBytes < memoryBytes / 10; }
+
+public boolean keeps(long lastUseMillis, long nowMillis) {
         return nowMillis < lastUseMillis + lifetime.toMillis();
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
  * @param control the control group, which it never moves
  * @param imposed stays that began with a move by an operator, a policy or an evacuation; they count for neither of the others
  * @param advisedMoves moves that the planner has only advised
+ * @param copiedBytes what sidecars have fetched from other regions ahead of requests
  * @param sentences the result in words
  */
 public record Benefit(
@@ -19,7 +20,7 @@ public record Benefit(
         Group control,
         Group imposed,
         long advisedMoves,
-        double advisedSavingMillis,
+        double advisedSavingMillis, long copiedBytes,
         List<String> sentences) {
 
     public Benefit {
@@ -32,6 +33,8 @@ public record Benefit(
      * @param leastMillis the lowest cost that was possible with perfect foresight
      * @param returned moves that were reversed before they had paid off
      * @param savedMillis compared with staying at the former home, less the cost of the moves
+     * @param waitedMillis what clients have waited for other regions
+     * @param savedByMovesMillis together with the next, how much longer they would have waited in the control group
      */
     public record Group(
             long items,
@@ -42,5 +45,5 @@ public record Benefit(
             long moves,
             long returned,
             double predictedMillis,
-            double savedMillis) {}
+            double savedMillis, double waitedMillis, double savedByMovesMillis, double savedByCopiesMillis, long movedBytes) {}
 }

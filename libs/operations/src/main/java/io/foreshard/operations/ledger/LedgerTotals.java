@@ -32,7 +32,7 @@ public final class LedgerTotals {
     private final Map<StayKey, LedgerEntry> open = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Calibration calibration = new Calibration();
-    private long advised;
+    private long advised; private long copiedBytes;
     private double advisedMillis;
 
     private enum Account {
@@ -58,11 +58,12 @@ public final class LedgerTotals {
 
     private static final class Sums {
         private final Set<String> items = new HashSet<>();
-        private Benefit.Group figures = new Benefit.Group(0, 0, 0, 0, 0, 0, 0, 0, 0);
+        private Benefit.Group figures = new Benefit.Group(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
         private void add(LedgerEntry entry) {
             items.add(entry.getCustomerId() + ":" + entry.getItemId());
-            figures = new Benefit.Group(
+            Double waited = entry.getWaitedMillis(); // an entry of an earlier release has only its cost and saving
+figures = new Benefit.Group(
                     items.size(),
                     figures.accesses() + entry.getAccesses(),
                     figures.remoteAccesses() + entry.getRemoteAccesses(),
@@ -71,7 +72,7 @@ public final class LedgerTotals {
                     figures.moves() + (entry.getMoved() ? 1 : 0),
                     figures.returned() + (entry.getReturned() ? 1 : 0),
                     figures.predictedMillis() + entry.getPredictedMillis(),
-                    figures.savedMillis() + entry.getSavedMillis());
+                    figures.savedMillis() + entry.getSavedMillis(), figures.waitedMillis() + (waited == null ? entry.getCostMillis() : waited), figures.savedByMovesMillis() + (waited == null ? entry.getSavedMillis() : entry.getSavedByMovesMillis()), figures.savedByCopiesMillis() + entry.getSavedByCopiesMillis(), figures.movedBytes() + entry.getBytes());
         }
 
         private Sums copy() {
@@ -99,7 +100,7 @@ public final class LedgerTotals {
                     StayKey.of(entry),
                     entry,
                     (known, next) -> next.getAccesses() >= known.getAccesses() ? next : known);
-        } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
+        } else if (entry.getKind() == LedgerKind.COPIES && seen.add(entry.getId())) { copiedBytes += entry.getBytes(); } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
             advised++;
             advisedMillis += entry.getPredictedMillis();
         } else if (entry.getKind() == LedgerKind.STAY && seen.add(entry.getId())) {
@@ -123,20 +124,18 @@ public final class LedgerTotals {
         Benefit.Group control = group(Account.CONTROL);
         Benefit.Group imposed = group(Account.IMPOSED);
         return new Benefit(
-                since, treated, control, imposed, advised, advisedMillis, sentences(treated, control, imposed));
+                since, treated, control, imposed, advised, advisedMillis, copiedBytes, sentences(treated, control, imposed));
     }
 
     private List<String> sentences(Benefit.Group treated, Benefit.Group control, Benefit.Group imposed) {
         List<String> sentences = new ArrayList<>();
-        if (treated.moves() > 0 || treated.savedMillis() != 0) {
+        if (treated.moves() > 0 || treated.savedByMovesMillis() != 0) {
             sentences.add("The planner has made " + Words.count(treated.moves(), "move")
-                    + ". After their own cost, its moves have "
-                    + (treated.savedMillis() < 0 ? "lost " : "saved ") + seconds(Math.abs(treated.savedMillis()))
-                    + " of waiting so far.");
+                    + ". Its moves have " + outcome(treated.savedByMovesMillis(), treated.movedBytes()));
         } else {
             sentences.add("The ledger has no move of the planner yet.");
         }
-        if (treated.accesses() > 0) {
+        if (copiedBytes > 0 || treated.savedByCopiesMillis() > 0) { sentences.add("Copies have " + outcome(treated.savedByCopiesMillis(), copiedBytes)); } if (treated.accesses() > 0) {
             sentences.add("Customers that may move: " + describe(treated));
         }
         if (control.accesses() > 0) {
@@ -153,9 +152,13 @@ public final class LedgerTotals {
         return sentences;
     }
 
-    private static String describe(Benefit.Group group) {
+    private static String outcome(double savedMillis, long bytes) {
+return (savedMillis < 0 ? "added " : "saved ") + seconds(Math.abs(savedMillis)) + " of waiting, and sent " + Words.bytes(bytes) + " between regions.";
+}
+
+private static String describe(Benefit.Group group) {
         return remoteShare(group) + " of " + Words.count(group.accesses(), "access")
-                + " came from another region, at a cost of " + perAccess(group, group.costMillis()) + " per access.";
+                + " came from another region, and clients waited " + perAccess(group, group.waitedMillis()) + " per access.";
     }
 
     /** Returns a table for people. */
@@ -168,7 +171,13 @@ public final class LedgerTotals {
         row.accept("items", Benefit.Group::items);
         row.accept("accesses", Benefit.Group::accesses);
         row.accept("from another region", LedgerTotals::remoteShare);
-        row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
+        row.accept("waiting per access", group -> perAccess(group, group.waitedMillis()));
+row.accept("waiting saved by moves", group -> seconds(group.savedByMovesMillis()));
+row.accept("waiting saved by copies", group -> seconds(group.savedByCopiesMillis()));
+row.accept("sent by moves", group -> Words.bytes(group.movedBytes()));
+text.append(line("sent for copies", List.of(Words.bytes(copiedBytes), "-", "-")));
+text.append("\nBy the planner's prices, which charge for each move and compare it with the home before:\n");
+row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
         row.accept("... with perfect foresight", group -> perAccess(group, group.leastMillis()));
         row.accept("moves", Benefit.Group::moves);
         row.accept("... reversed before paying off", Benefit.Group::returned);
@@ -190,7 +199,7 @@ public final class LedgerTotals {
         }
         calibration.writeTo(all.putArray("calibration"));
         return all.put("advisedMoves", advised)
-                .put("advisedSavingMillis", advisedMillis)
+                .put("advisedSavingMillis", advisedMillis).put("copiedBytes", copiedBytes)
                 .toPrettyString();
     }
 

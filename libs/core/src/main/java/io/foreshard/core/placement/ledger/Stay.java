@@ -49,4 +49,8 @@ public record Stay(
     public long local() {
         return accesses - remote;
     }
+
+Stay costing(double cost, double saved) {
+return new Stay(home, previousOrNull, begin, end, accesses, remote, expectedOrNull, moved, predictedMillis, saved, cost, Math.min(minMillis, cost), returned);
+}
 }

@@ -1,5 +1,7 @@
 package io.foreshard.core.placement.observations;
 
+import io.foreshard.core.mobility.AnswerTally;
+
 import io.foreshard.core.Region;
 import io.foreshard.core.mobility.Run;
 import io.foreshard.core.mobility.RunChange;
@@ -16,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param length accesses so far, at least 1
  * @param previousOrNull the run before, if there was one
  * @param roundTripsPerAccess how many round trips a remote access of the item was measured to take, at least 1
+ * @param answers what has answered the item's accesses so far
  */
 public record RunObservation(
         Region region,
         Instant start,
         Instant lastAccess,
         long length,
-        @Nullable PreviousRun previousOrNull,
-        double roundTripsPerAccess) {
+        @Nullable PreviousRun previousOrNull, double roundTripsPerAccess, AnswerTally answers) {
 
     private static final int MAX_ROUND_TRIPS_PER_ACCESS = 1000;
 
@@ -41,7 +43,12 @@ public record RunObservation(
         }
     }
 
-    /** A run of an item whose accesses take one round trip. */
+    /** A run of which nothing is known to have come from a copy. */
+public RunObservation(Region region, Instant start, Instant lastAccess, long length, @Nullable PreviousRun previousOrNull, double roundTripsPerAccess) {
+this(region, start, lastAccess, length, previousOrNull, roundTripsPerAccess, AnswerTally.EMPTY);
+}
+
+/** A run of an item whose accesses take one round trip. */
     public RunObservation(
             Region region, Instant start, Instant lastAccess, long length, @Nullable PreviousRun previousOrNull) {
         this(region, start, lastAccess, length, previousOrNull, 1);

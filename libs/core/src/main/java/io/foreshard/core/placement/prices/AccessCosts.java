@@ -1,14 +1,17 @@
 package io.foreshard.core.placement.prices;
 
+import java.util.Arrays;
+
+import java.util.function.IntPredicate;
+
 /**
  * The prices of one item, by the indexes of its regions. The unit is one remote access over a mean distance. Immutable.
  *
  * @param moveMillis event time from the decision to move until the move has happened
  * @param unitMillis how long a client waits for one unit
  */
-@SuppressWarnings("ArrayRecordComponent")
-public // never compared
-record AccessCosts(double[][] accesses, double move, long moveMillis, double unitMillis) {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record AccessCosts(double[][] accesses, double move, long moveMillis, double unitMillis) {
 
     public static AccessCosts of(RegionTable regions, RegionPrices prices, long moveMillis) {
         return new AccessCosts(regions.remoteness(prices), prices.move(), moveMillis, prices.unitMillis());
@@ -24,7 +27,19 @@ record AccessCosts(double[][] accesses, double move, long moveMillis, double uni
         return new AccessCosts(accesses, move, moveMillis + millis, unitMillis);
     }
 
-    public int regions() {
+    /** Returns the same prices, except that the accesses from some regions cost nothing. */
+public AccessCosts freeFrom(IntPredicate isFree) {
+double[][] prices = accesses;
+for (int from = 0; from < regions(); from++) {
+if (isFree.test(from)) {
+prices = Arrays.stream(prices).map(double[]::clone).toArray(double[][]::new);
+for (double[] atHome : prices) { atHome[from] = 0; }
+}
+}
+return prices == accesses ? this : new AccessCosts(prices, move, moveMillis, unitMillis);
+}
+
+public int regions() {
         return accesses.length;
     }
 }
