@@ -37,6 +37,11 @@ final class RowTransfer {
             "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL idle_in_transaction_session_timeout = '30min';"
                     + " SELECT foreshard_tables.fix_settings()";
 
+    /** The key of an advisory lock that a copy shares for as long as it holds the tables. An installation waits for it without blocking the application. */
+    static final String COPIES_LOCK = "1179861074, -3";
+
+    private static final String SHARE_COPIES_LOCK = "SELECT pg_advisory_xact_lock_shared(" + COPIES_LOCK + ")";
+
     private final String group;
     private final String customer;
     private final long log;
@@ -88,6 +93,7 @@ final class RowTransfer {
 
     /** Starts the log and copies the rows of one snapshot, in place of what an earlier stay has left. */
     void copy() {
+        target.call(SHARE_COPIES_LOCK);
         stamp = source.text("SELECT foreshard_tables.stamp(?)", group).orElse("0");
         source.call("SELECT foreshard_tables.sweep_logs()");
         source.call("SELECT foreshard_tables.begin_log(?, ?, ?)", group, customer, log);
@@ -97,7 +103,7 @@ final class RowTransfer {
         String sequences =
                 source.text("SELECT foreshard_tables.sequences(?)", group).orElseThrow();
         target.call("SELECT foreshard_tables.require_separate_sequences(?, ?::jsonb)", group, sequences);
-        source.call(BEGIN_SNAPSHOT);
+        source.call(BEGIN_SNAPSHOT + "; " + SHARE_COPIES_LOCK);
         for (List<Table> stage : stages()) {
             Map<String, Long> counts = new LinkedHashMap<>();
             stage.forEach(table -> counts.put(table.name(), copy(table)));

@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
@@ -26,6 +27,11 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** All groups of a database share one schema, whose objects two transactions cannot replace at once. */
     private static final String ONE_AT_A_TIME = "DO $$ BEGIN PERFORM pg_advisory_xact_lock(1179861074, -2); END $$;\n";
+
+    /** The copies of large customers hold the tables for long, and may follow each other without a gap. This lets them end, and new ones wait. */
+    private static final String AFTER_COPIES =
+            "SET LOCAL lock_timeout = '1min';\nDO $$ BEGIN PERFORM pg_advisory_xact_lock(" + RowTransfer.COPIES_LOCK
+                    + "); END $$;\n" + LOCK_TIMEOUT + ";\n";
 
     private static final String INSTALLED = "to_regclass('foreshard_tables.table_group') IS NOT NULL";
 
@@ -107,7 +113,8 @@ public final class TableGroupInstallation implements AutoCloseable {
                 Scripts.literal(pool.read(connection -> TableSurvey.settings(connection, group, mover))));
         return List.of(
                 ONE_AT_A_TIME + Scripts.SQL.stepsScript(),
-                ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install(" + arguments + ");\n"
+                AFTER_COPIES + ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install("
+                        + arguments + ");\n"
                         + RECORD_TRIGGERS.formatted(
                                 Scripts.literal(truncateGuard()), Scripts.SQL.revisionExpression()));
     }
@@ -118,7 +125,18 @@ public final class TableGroupInstallation implements AutoCloseable {
 
     /** Installs or updates it, on all tables or on none. They are locked for a moment. */
     public void install(Optional<PartitionId> home) {
-        installation(home).forEach(this::write);
+        List<String> transactions = installation(home);
+        // The wait for copies outlasts the timeouts of the pool's connections.
+        try (Connection connection = pool.bulkConnection()) {
+            for (String sql : transactions) {
+                PostgresPool.transaction(connection, unused -> {
+                    Statements.call(connection, "SET LOCAL enable_seqscan = on; " + LOCK_TIMEOUT + "; " + sql);
+                    return true;
+                });
+            }
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(options, false, e);
+        }
     }
 
     public boolean isInstalled() {

@@ -4,6 +4,7 @@ import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
@@ -31,6 +32,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -136,6 +139,34 @@ class LargeCustomerIT {
         StoreFixture.done(shops.store(EU), large, new Thaw(fence));
         StoreFixture.done(shops.store(US), large, new Drop(fence));
         assertEquals(List.of(), shops.rows(US, "SELECT FROM orders WHERE customer_id = 50"));
+        awaitNoLog();
+    }
+
+    @Test
+    void anInstallationWaitsForACopyWithoutBlockingTheApplication() throws Exception {
+        ItemId large = new ItemId("55", "shop");
+        shops.execute(
+                EU,
+                "INSERT INTO customers (id, name) VALUES (55, 'Ida'); INSERT INTO orders (customer_id, amount) SELECT 55, -55 FROM generate_series(1, 2500)");
+        Fence fence = new Fence(10, 1);
+        StoreFixture.done(
+                shops.store(US), large, new InstallShadow(fence, StoreFixture.snapshot(shops.store(EU), large), 1));
+        try (TableGroupInstallation installation = shops.installation(US)) {
+            CompletableFuture<Void> installing =
+                    CompletableFuture.runAsync(() -> installation.install(Optional.of(EU)));
+            try {
+                assertThrows(TimeoutException.class, () -> installing.get(12, TimeUnit.SECONDS));
+                assertEquals(
+                        List.of(),
+                        shops.rows(
+                                US,
+                                "SELECT FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation = 'customers'::regclass"));
+            } finally {
+                StoreFixture.done(shops.store(EU), large, new Thaw(fence));
+                StoreFixture.done(shops.store(US), large, new Drop(fence));
+            }
+            installing.get();
+        }
         awaitNoLog();
     }
 
