@@ -83,6 +83,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <re2j.version>1.8</re2j.version>
     <ipaddress.version>5.6.2</ipaddress.version>
+    <maxmind-db.version>4.2.0</maxmind-db.version>
     <uplot.version>1.6.30</uplot.version>
 
     <junit.version>5.14.5</junit.version>
@@ -183,6 +184,7 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.github.seancfoley</groupId><artifactId>ipaddress</artifactId><version>${ipaddress.version}</version></dependency>
+      <dependency><groupId>com.maxmind.db</groupId><artifactId>maxmind-db</artifactId><version>${maxmind-db.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>

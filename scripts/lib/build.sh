@@ -8,7 +8,7 @@ dist=$project/target/dist/foreshard
 # A module has this file once a build of it has ended well.
 stamp=target/built
 
-# The programs through which Maven is started.
+# The programs through which Maven is started. Before version 4.4, bash takes an empty array for an unset one.
 maven_prefix=()
 
 # Maven by the wrapper; an installed one of at least 3.8 saves the download.
@@ -17,9 +17,9 @@ maven() {
     version=$(mvn --version 2>/dev/null | sed -n "s/.*Apache Maven \([0-9]*\)\.\([0-9]*\).*/\1 \2/p") || version=""
     set -- "$@" -f "$project/pom.xml"
     if [ -n "$version" ] && { [ "${version% *}" -gt 3 ] || [ "${version#* }" -ge 8 ]; }; then
-        "${maven_prefix[@]}" mvn "$@"
+        ${maven_prefix[@]+"${maven_prefix[@]}"} mvn "$@"
     else
-        "${maven_prefix[@]}" "$project/mvnw" "$@"
+        ${maven_prefix[@]+"${maven_prefix[@]}"} "$project/mvnw" "$@"
     fi
 }
 
@@ -54,7 +54,9 @@ build() {
     local module
     for module in "$@"; do
         if [ ! -e "$project/$module/$stamp" ]; then
-            install_missing_to_build
+            if [ "$needs_only_java" = no ] || ! find_java >/dev/null; then
+                install_missing_to_build
+            fi
             use_java
             package "$@"
             return
@@ -73,9 +75,9 @@ package() {
     [ $# -eq 0 ] || selection=(-pl "$(IFS=,; echo "$*")" -am)
     mkdir -p "$project/target"
     (
-        flock 9
+        ! has_program flock || flock 9
         say "Building Foreshard (the first time takes a few minutes) ..."
-        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never "${selection[@]}" package 2>&1 9>&- \
+        maven -B -T 1C -Dquick -Dmaven.test.skip -Dstyle.color=never ${selection[@]+"${selection[@]}"} package 2>&1 9>&- \
             | tee "$project/target/build.log" | show_progress \
             || fail "the build failed; its whole output is in $project/target/build.log"
         mark_built "$@"

@@ -20,7 +20,7 @@ public record AccessLogConfiguration(
         @Setting(
                 value = "auto",
                 text =
-                        "Form of a line that is not JSON: `combined`, `alb`, `cloudfront`, `csv`, `tsv`, or the text of an nginx `log_format`. `auto` recognizes the first two. See [logs.md](guides/logs.md)")
+                        "Form of a line that is not JSON: `combined`, `alb`, `cloudfront`, `csv`, `tsv`, `logfmt`, or the text of an nginx `log_format`. `auto` recognizes the first two. See [logs.md](guides/logs.md)")
         String format,
 
         @Setting(value = ",", text = "The character between the cells of the format `csv`")
@@ -82,7 +82,13 @@ public record AccessLogConfiguration(
         LogField durationOrNull,
 
         @Setting(value = "seconds", text = "Unit of `accessLogs.duration`")
-        Unit durationUnit)
+        Unit durationUnit,
+
+        @Setting(
+                text =
+                        "Absolute path of an MMDB file, or of a CSV file of ranges, that gives each address its country. It must be on every machine of Flink")
+        @Nullable
+        String addressDatabaseOrNull)
         implements Serializable {
 
     /** No mapping: only Foreshard's own records are read. */

@@ -156,7 +156,7 @@ public final class AccessMapping {
     private Decoded<AccessEvent> access(
             Map<String, String> record, Fields fields, LogTime clock, @Nullable Region source) {
         String customer = value(record, fields.customer());
-        if (customer == null) {
+        if (customer == null || (!fields.equals(OWN) && LogText.isNobody(customer))) {
             return missing("customer", fields.customer(), record);
         }
         String item = defaultItem;
@@ -176,7 +176,7 @@ public final class AccessMapping {
             return Decoded.rejected(
                     RejectionReason.INVALID_FIELD,
                     "the time is " + LogText.quoted(time) + "; expected a time such as 2026-01-31T08:00:00Z, a number"
-                            + " since 1970, or what accessLogs.timeFormat describes, such as dd/MM/yyyy HH:mm:ss");
+                            + " since 1970, or what accessLogs.timeFormat (--time-format) describes, such as dd/MM/yyyy HH:mm:ss");
         }
         Optional<Region> region = source != null ? Optional.of(source) : regions.find(place, fields.places());
         if (region.isEmpty() && LogText.isPlaceholder(place)) {

@@ -53,7 +53,7 @@ public final class AccessRecords {
     /** @throws IllegalArgumentException if a format or an alias of the mapping is malformed */
     public AccessRecords(AccessLogConfiguration configuration, List<Region> regions, AccessEventDecoder own) {
         this.own = own;
-        this.regions = RegionNames.of(regions, configuration.aliases());
+        this.regions = RegionNames.of(regions, configuration.aliases()).locatingBy(AddressDatabase.of(configuration));
         this.format = LineFormat.of(configuration);
         this.mapping = configuration.customerOrNull() == null ? null : new AccessMapping(configuration, this.regions);
         configuration.topics().forEach((region, names) -> names.forEach(name -> topics.put(name, region)));

@@ -69,8 +69,10 @@ public interface LineFormat {
     static LineFormat of(AccessLogConfiguration mapping) {
         String format = mapping.format();
         return switch (format) {
-            case "auto", "json" -> line -> TextFormat.webServer(line).or(() -> TextFormat.loadBalancer(line));
-            case "combined" -> TextFormat::webServer;
+            case "auto", "json" ->
+                new ContainerLines(line -> TextFormat.webServer(line).or(() -> TextFormat.loadBalancer(line)));
+            case "combined" -> new ContainerLines(TextFormat::webServer);
+            case "logfmt" -> new ContainerLines(new Logfmt());
             case "alb" -> TextFormat::loadBalancer;
             case "cloudfront" ->
                 new CsvFormat('\t', mapping.columns().isEmpty() ? CsvFormat.CLOUDFRONT : mapping.columns());

@@ -27,6 +27,11 @@ public final class LogText {
         return PLACEHOLDER.matcher(value).matches();
     }
 
+    /** As {@link #isPlaceholder}, except for the two that are also names of people. */
+    public static boolean isNobody(String value) {
+        return isPlaceholder(value) && !value.equals("Nan") && !value.equals("Nil");
+    }
+
     /** Reads a line as UTF-8, or as Windows-1252 if it is not UTF-8. A byte-order mark is dropped. */
     public static String decode(byte[] line) {
         String text = new String(line, UTF_8);

@@ -1,5 +1,8 @@
 package io.foreshard.logs;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+
 import io.foreshard.configuration.AccessLogConfiguration.Unit;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -43,7 +46,10 @@ public final class LogTime {
             dateAndTime("[EEE', ']d[' ']['-']MMM[' ']['-']uuuu[','][' ']['T']"),
             dateAndTime("MMM d, uuuu[','][' @'][' ']['T']"));
 
-    private final @Nullable Unit unit;
+    /** As milliseconds, such digits would lie in the 27th century. */
+private static final Pattern COMPACT = Pattern.compile("(20[0-9]{2})([01][0-9])([0-3][0-9])([0-2][0-9])([0-5][0-9])([0-5][0-9](?:\\.[0-9]+)?)");
+
+private final @Nullable Unit unit;
     private final List<DateTimeFormatter> formatters;
     private final ZoneId zone;
 
@@ -100,7 +106,7 @@ public final class LogTime {
         }
         boolean hasPattern = formatters.size() == 1;
         if (!hasPattern && text.indexOf(':') < 0) {
-            return number(text);
+            Matcher compact = COMPACT.matcher(text); return unit == null && compact.matches() ? parse(compact.replaceFirst("$1-$2-$3 $4:$5:$6")) : number(text);
         }
         String bare = hasPattern ? text : plain(text);
         for (int tried = 0; tried < formatters.size(); tried++) {

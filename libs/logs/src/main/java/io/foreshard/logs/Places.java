@@ -48,6 +48,7 @@ public final class Places {
         }
     }
 
+    private static final double EARTH_RADIUS_KILOMETRES = 6371;
     private static final Set<String> ISO_COUNTRIES = Set.of(Locale.getISOCountries());
     private static final List<Area> AREAS = new ArrayList<>();
     private static final Map<String, Area> COUNTRIES = new HashMap<>();
@@ -110,6 +111,18 @@ public final class Places {
     /** The areas as regions, for a replay whose user has named no regions. */
     public static List<Region> areas() {
         return AREAS.stream().map(Area::region).toList();
+    }
+
+    /** Returns whether this is the name of an area, or of a cloud's region or zone. */
+    public static boolean isCloud(String name) {
+        return ofCloud(name).isPresent();
+    }
+
+    /** Returns the distance between the areas of two regions, if both are known. */
+    public static Optional<Double> kilometres(Region from, Region to) {
+        return ofCloud(from.name())
+                .flatMap(one -> ofCloud(to.name())
+                        .map(other -> EARTH_RADIUS_KILOMETRES * Math.acos(Math.min(1, one.closeness(other)))));
     }
 
     /** Returns the area of a country, by one of its codes or English names. */

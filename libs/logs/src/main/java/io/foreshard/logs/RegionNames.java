@@ -39,7 +39,7 @@ public final class RegionNames {
     /** The number of a cloud's region, perhaps with the letter of a zone. */
     private static final Pattern NUMBER = Pattern.compile("-?[0-9]+-?[a-z]?$");
 
-    private static final IPAddressStringParameters STRICT = new IPAddressStringParameters.Builder()
+    static final IPAddressStringParameters STRICT = new IPAddressStringParameters.Builder()
             .allow_inet_aton(false)
             .allowSingleSegment(false)
             .allowEmpty(false)
@@ -54,6 +54,7 @@ public final class RegionNames {
     private final Map<Kind, Map<String, Optional<Region>>> remembered = new EnumMap<>(Kind.class);
     private final CountryCodes countryCodes = new CountryCodes();
     private final boolean open;
+    private AddressDatabase addresses = AddressDatabase.NONE;
 
     private RegionNames(List<Region> regions, Map<Region, List<String>> aliases, boolean open) {
         this.regions = List.copyOf(regions);
@@ -78,6 +79,12 @@ public final class RegionNames {
     /** As {@link #of}, but a name that stands for none of the regions is a region of its own. */
     public static RegionNames open(List<Region> regions, Map<Region, List<String>> aliases) {
         return new RegionNames(regions, aliases, true);
+    }
+
+    /** Lets a database locate the addresses that lie in none of the user's own ranges. Call it before the first look-up. */
+    public RegionNames locatingBy(AddressDatabase database) {
+        addresses = database;
+        return this;
     }
 
     private void add(String alias, Region region) {
@@ -128,7 +135,10 @@ public final class RegionNames {
     /** Explains why a value stands for no region, and what the user can do. */
     public String refusal(String value) {
         if (isAddress(value)) {
-            return "the address " + LogText.quoted(value) + " lies in no range of accessLogs.aliases";
+            return "the address " + LogText.quoted(value) + " lies in no range of accessLogs.aliases"
+                    + (addresses.equals(AddressDatabase.NONE)
+                            ? "; set accessLogs.addressDatabase (--addresses in what-if) to " + AddressDatabase.SOURCES
+                            : ", and the address database gives it no country near a region");
         }
         String expected = regions.isEmpty()
                 ? "the name of a region"
@@ -193,8 +203,16 @@ public final class RegionNames {
             return Optional.empty();
         }
         boolean wrapped = address.isIPv6() && address.toIPv6().isIPv4Mapped();
-        AssociativeTrieNode<?, Region> node = ranges.longestPrefixMatchNode(wrapped ? address.toIPv4() : address);
-        return node == null ? Optional.empty() : Optional.of(node.getValue());
+        IPAddress bare = wrapped ? address.toIPv4() : address;
+        AssociativeTrieNode<?, Region> node = ranges.longestPrefixMatchNode(bare);
+        return node == null ? addresses.find(bare).flatMap(this::ofLocation) : Optional.of(node.getValue());
+    }
+
+    private Optional<Region> ofLocation(AddressDatabase.Location location) {
+        String place = location.isAmericanWest() ? "us-west" : location.place();
+        return named(plain(location.place()))
+                .or(() ->
+                        Places.ofCountry(place).or(() -> Places.ofCloud(place)).flatMap(this::nearest));
     }
 
     private Optional<Region> inArea(Area area) {

@@ -55,8 +55,9 @@ final class TextFormat implements LineFormat {
         }
         literals.add(format.substring(end));
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("accessLogs.format is " + LogText.quoted(format)
-                    + "; expected auto, combined, alb, cloudfront, csv, tsv, or the text of an nginx log_format");
+            throw new IllegalArgumentException(
+                    "accessLogs.format is " + LogText.quoted(format)
+                            + "; expected auto, combined, alb, cloudfront, csv, tsv, logfmt, or the text of an nginx log_format");
         }
     }
 

@@ -47,6 +47,10 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped) {
         return accesses.stream().map(Access::region).distinct().collect(Collectors.toCollection(TreeSet::new));
     }
 
+    boolean hasWrites() {
+        return accesses.stream().anyMatch(Access::isWrite);
+    }
+
     /** The share of the rows that are no access. */
     double skippedShare() {
         return skipped.count() / (double) (skipped.count() + accesses.size());

@@ -28,8 +28,17 @@ public final class Comparison {
     private final Progress progress;
     private final List<Timeline> planned = new ArrayList<>();
 
-    /** A move that the planner decided on. */
-    public record Move(long timeMillis, ItemId item, Region target) {}
+    /**
+     * A move that the planner decided on.
+     *
+     * @param isAhead whether it was for accesses that had not begun yet
+     */
+    public record Move(long timeMillis, ItemId item, Region target, boolean isAhead) {
+
+        public Move(long timeMillis, ItemId item, Region target) {
+            this(timeMillis, item, target, false);
+        }
+    }
 
     /**
      * @param moveCost in mean round trips between two regions
@@ -58,14 +67,35 @@ public final class Comparison {
 
     /** @param forecast what the planner gets in place of each forecast */
     public List<Move> plan(String name, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast) {
+        List<Move> moves = replay(name, settings, forecast, Caching.NONE);
+        add(name, moves);
+        return moves;
+    }
+
+    /** Adds the moves of a replay to the result. */
+    void add(String name, List<Move> moves) {
         Timeline timeline = new Timeline(name, log, prices, assumptions);
+        timeline.replay(log.accesses(), moves);
+        planned.add(timeline);
+    }
+
+    /** Returns the moves of analyzer and planner, in the order of their times. */
+    List<Move> replay(
+            String name, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Caching caching) {
         List<Move> moves = new ArrayList<>();
-        Replay replay = new Replay(
-                topology,
-                settings,
-                forecast,
-                (time, item, target) -> moves.add(new Move(time, item, target)),
-                assumptions);
+        Replay.Moves collector = new Replay.Moves() {
+            @Override
+            public void moved(long time, ItemId item, Region target) {
+                moves.add(new Move(time, item, target, false));
+            }
+
+            @Override
+            public void movedAhead(long time, ItemId item, Region target) {
+                moves.add(new Move(time, item, target, true));
+            }
+        };
+        Replay replay = new Replay(topology, settings, forecast, collector, assumptions);
+        replay.cache(caching);
         long replayed = 0;
         for (Access access : log.accesses()) {
             replay.accept(access);
@@ -77,8 +107,6 @@ public final class Comparison {
             }
         }
         moves.sort(Comparator.comparingLong(Move::timeMillis));
-        timeline.replay(log.accesses(), moves);
-        planned.add(timeline);
         return moves;
     }
 
@@ -131,6 +159,10 @@ public final class Comparison {
             ahead += awaited && changed ? 1 : 0;
         }
         return ahead;
+    }
+
+    Breakdown breakdown(Caching caching) {
+        return new Breakdown(log, prices, assumptions, caching);
     }
 
     /** Returns who gains from the moves that {@link #plan} has returned. */

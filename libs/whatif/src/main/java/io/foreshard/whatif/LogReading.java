@@ -7,6 +7,7 @@ import io.foreshard.logs.CountryCodes;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.whatif.files.LogFile;
+import io.foreshard.whatif.files.LogFiles;
 import io.foreshard.whatif.files.ReadOptions;
 import io.foreshard.whatif.files.SkippedRows;
 import java.io.IOException;
@@ -39,20 +40,22 @@ final class LogReading {
     }
 
     /**
-     * @param onMapping gets the mapping of each file, before that file is read
+     * @param onMapping gets each mapping, before its files are read
      * @throws IllegalArgumentException if there is no access, or more than can be replayed
      */
     AccessLog read(List<LogFile> files, ReadOptions options, Consumer<AccessLogConfiguration> onMapping)
             throws IOException {
         SkippedRows skipped = new SkippedRows();
-        for (LogFile file : files) {
-            countryCodes.addAll(file.read(options, skipped, onMapping, this::keep));
+        try (LogFiles all = new LogFiles(options, skipped)) {
+            countryCodes.addAll(all.read(files, onMapping, this::keep));
         }
         accesses.sort(Comparator.comparingLong(Access::timestampMillis));
         if (accesses.isEmpty()) {
             String names = files.size() == 1 ? files.get(0).path().toString() : "each of the files";
-            throw new IllegalArgumentException(
-                    skipped.count() == 0 ? names + " holds no accesses" : skipped.refusal("no row is an access"));
+            throw new IllegalArgumentException((skipped.count() + skipped.files() == 0
+                            ? names + " holds no accesses"
+                            : skipped.refusal("no row is an access. If a field was guessed wrongly, give --customer, --time or --region"))
+                    + (skipped.excluded() == 0 ? "" : "\n" + Notes.ofExcluded(skipped.excluded())));
         }
         return new AccessLog(accesses, skipped);
     }

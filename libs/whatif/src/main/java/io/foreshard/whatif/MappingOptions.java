@@ -3,7 +3,9 @@ package io.foreshard.whatif;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
 import io.foreshard.core.Region;
+import io.foreshard.logs.AddressDatabase;
 import io.foreshard.whatif.files.ReadOptions;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -41,10 +43,29 @@ final class MappingOptions {
     private List<String> aliases = List.of();
 
     @Option(
+            names = "--addresses",
+            paramLabel = "FILE",
+            description = "Gives addresses their countries: " + AddressDatabase.SOURCES)
+    private @Nullable Path addresses;
+
+    @Option(names = "--operation", paramLabel = "FIELD", description = "The field that distinguishes reads from writes")
+    private @Nullable String operation;
+
+    @Option(
+            names = "--only",
+            paramLabel = "FIELD",
+            description =
+                    "Count only the records that have this (default: an HTTP status below 400, if the log has one)")
+    private @Nullable String only;
+
+    @Option(names = "--count-refused", description = "Count requests whatever their HTTP status is")
+    private boolean countsRefused;
+
+    @Option(
             names = "--format",
             paramLabel = "TEXT",
             description =
-                    "For lines that are not recognized: combined, alb, cloudfront, csv, tsv, or the text of an nginx log_format")
+                    "For lines that are not recognized: combined, alb, cloudfront, csv, tsv, logfmt, or the text of an nginx log_format")
     private @Nullable String format;
 
     @Option(
@@ -63,11 +84,16 @@ final class MappingOptions {
         put(fields, "time", time);
         put(fields, "region", region);
         put(fields, "item", item);
+        put(fields, "operation", operation);
+        put(fields, "only", only);
         AccessLogConfiguration mapping = configured.with("aliases", withAliases(configured.aliases()));
         mapping = format == null ? mapping : mapping.with("format", format);
         mapping = timeFormat == null ? mapping : mapping.with("timeFormat", timeFormat);
         mapping = timeZone == null ? mapping : mapping.with("timeZone", zone(timeZone));
-        return new ReadOptions(mapping, fields, regions);
+        mapping = addresses == null
+                ? mapping
+                : mapping.with("addressDatabase", addresses.toAbsolutePath().toString());
+        return new ReadOptions(mapping, fields, regions, countsRefused);
     }
 
     private static void put(Map<String, LogField> fields, String option, @Nullable String text) {

@@ -4,8 +4,10 @@ import io.foreshard.configuration.DurationText;
 import io.foreshard.core.Region;
 import io.foreshard.logs.CountryCodes;
 import io.foreshard.logs.LogText;
+import io.foreshard.logs.Places;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.whatif.WhatIfResult.Placement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -20,6 +22,13 @@ final class Notes {
 
     /** A note that begins like this casts doubt on the verdict, and is shown in front of it. */
     private static final String WARNING = "Warning: ";
+
+    /** Where the round trips come from. */
+    enum Distances {
+        GIVEN,
+        EQUAL,
+        ESTIMATED
+    }
 
     private Notes() {}
 
@@ -57,8 +66,12 @@ final class Notes {
         return regions.stream().map(Region::name).collect(Collectors.joining(", "));
     }
 
-    /** @param measured whether the user has given the round trips */
-    static List<String> of(AccessLog log, WhatIfResult result, Assumptions assumptions, boolean measured) {
+    static String ofExcluded(long records) {
+        return "The mapping's 'only' leaves out " + Verdict.count(records, "request")
+                + ", such as refused ones; --count-refused counts them.";
+    }
+
+    static List<String> ofLog(AccessLog log) {
         List<String> notes = new ArrayList<>();
         long skipped = log.skipped().count();
         if (skipped > 0) {
@@ -66,23 +79,59 @@ final class Notes {
                     + Verdict.percent(log.skippedShare())
                     + " of the log, that could not be mapped.");
         }
-        if (result.days() < 1) {
+        long excluded = log.skipped().excluded();
+        if (excluded > 0) {
+            notes.add((excluded > log.accesses().size() ? WARNING : "") + ofExcluded(excluded));
+        }
+        if (log.skipped().files() > 0) {
+            notes.add(WARNING + "the answer leaves out "
+                    + Verdict.count(log.skipped().files(), "file") + " that could not be read as a log.");
+        }
+        if (log.endMillis() - log.startMillis() < Duration.ofDays(1).toMillis()) {
             notes.add(
                     "The log covers less than a day. Customers travel over days, so a longer log gives a better answer.");
         }
+        return notes;
+    }
+
+    /** @param all the regions of the accesses, and the home */
+    static List<String> ofDistances(SortedSet<Region> used, SortedSet<Region> all, Distances distances) {
+        String from = "The accesses come from " + listed(used) + ".";
+        if (all.size() == 1) {
+            return List.of(
+                    from
+                            + " If that is where your servers are, name the field that shows where the clients are with --region.");
+        }
+        List<String> unknown = all.stream()
+                .map(Region::name)
+                .filter(name -> !Places.isCloud(name))
+                .toList();
+        String remedy = "; --rtt gives your own round trips.";
+        return switch (distances) {
+            case GIVEN -> List.of(from);
+            case EQUAL -> List.of(from + " Any two regions are assumed to be 100 ms apart" + remedy);
+            case ESTIMATED ->
+                unknown.isEmpty()
+                        ? List.of(from + " Their distances are estimated from their positions" + remedy)
+                        : List.of(
+                                from,
+                                WARNING
+                                        + "these places are unknown, and are assumed to be 100 ms apart from all others: "
+                                        + LogText.listed(unknown) + remedy);
+        };
+    }
+
+    static List<String> ofModel(AccessLog log, WhatIfResult result, Assumptions assumptions, boolean hasCopies) {
+        List<String> notes = new ArrayList<>();
         Placement planned = result.placements().get(0);
         Double ratio = planned.overBestRule();
-        if (ratio != null && ratio > CLEARLY) {
+        if (ratio != null && !hasCopies && ratio > CLEARLY) {
             notes.add("Foreshard costs " + Verdict.percent(ratio - 1)
                     + " more than the fixed rule that turned out to be the best for this log.");
         }
         Region home = assumptions.home();
         SortedSet<Region> regions = log.regions();
-        boolean oneRegion = regions.size() == 1 && (home == null || regions.contains(home));
-        notes.add("The accesses come from " + listed(regions)
-                + (measured || oneRegion
-                        ? "."
-                        : ". Any two regions are assumed to be 100 ms apart; --rtt gives your own round trips."));
+
         notes.add(
                 home == null
                         ? "Each item starts in the region of its first access. If all your data is in one region today, give --home."
@@ -93,6 +142,18 @@ final class Notes {
                         ? "A remote access waits for one round trip, and a move takes no time; --move-duration changes that."
                         : "A remote access waits for one round trip, and a move takes "
                                 + DurationText.format(assumptions.moveDuration()) + ".");
+        notes.add(
+                assumptions.logDelay().isZero()
+                        ? "The log reaches the planner immediately; --log-delay changes that."
+                        : "The log reaches the planner after " + DurationText.format(assumptions.logDelay()) + ".");
+        notes.add(
+                hasCopies
+                        ? "Copies answer reads, as they do for keys behind the sidecar; give --data tables for table groups and strict keys. The figures of the rules and the customers count such reads as remote."
+                        : "No cache or copy answers a read, as with table groups; give --data keys for keys behind the sidecar.");
+        if (hasCopies && !log.hasWrites()) {
+            notes.add(WARNING
+                    + "the log shows no writes, so copies look better than they are; --operation names the field.");
+        }
         return notes;
     }
 }

@@ -17,6 +17,8 @@ import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.AccessFacts;
 import io.foreshard.core.mobility.Accesses;
 import io.foreshard.core.mobility.AnalyzerOptions;
+import io.foreshard.core.mobility.AnswerCounts;
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemAnalyzer;
 import io.foreshard.core.mobility.ItemState;
@@ -62,6 +64,11 @@ public final class Replay {
     /** Takes a move when it begins, with the time at which it takes effect. */
     public interface Moves {
         void moved(long timestampMillis, ItemId item, Region target);
+
+        /** Takes a move for accesses that have not begun yet. */
+        default void movedAhead(long timestampMillis, ItemId item, Region target) {
+            moved(timestampMillis, item, target);
+        }
     }
 
     private static final long NOT_DUE = Long.MAX_VALUE;
@@ -82,6 +89,7 @@ public final class Replay {
             new PriorityQueue<>(Comparator.comparingLong(Due::millis).thenComparingLong(Due::sequence));
     private final Deque<Arrival> underWay = new ArrayDeque<>();
     private long sequence;
+    private ModelCaches caches;
 
     /** @param forecast what the planner gets in place of each forecast */
     public Replay(Topology topology, PlacementSettings settings, UnaryOperator<ExpectedDemand> forecast, Moves moves) {
@@ -99,6 +107,7 @@ public final class Replay {
         this.forecast = forecast;
         this.moves = moves;
         this.prices = new RegionPrices(topology, settings.moveCostRoundTrips());
+        this.caches = new ModelCaches(Caching.NONE, prices);
         AnalyzerConfiguration shipped =
                 SettingRecords.defaults(AnalyzerConfiguration.class).withForecastFamily(assumptions.forecastFamily());
         LiveParameters parameters = new LiveParameters(
@@ -114,11 +123,17 @@ public final class Replay {
                 population);
     }
 
+    /** Lets the planner know which reads copies answer, as sidecars do. Call it before the first access. */
+    void cache(Caching caching) {
+        caches = new ModelCaches(caching, prices);
+    }
+
     /** What analyzer and planner know of one item. */
     private final class TrackedItem {
         private final ItemState state = new ItemState();
         private final ItemPlacement placement;
         private final StayBook book;
+        private AnswerTally answers = AnswerTally.EMPTY;
         private long scoreDue = NOT_DUE;
         private long tickDue = NOT_DUE;
 
@@ -163,6 +178,10 @@ public final class Replay {
         Accesses accesses = new Accesses(access.region(), happened, happened, 1 - writes, writes);
         AccessFacts facts = analyzer.onAccesses(item.state, accesses, profileOf(access.region()));
         boolean remote = !access.region().equals(item.placement.homeRegion());
+        AnswerCounts answer = caches.serve(access, item.placement.homeRegion());
+        if (answer.known() > 0) {
+            item.answers = item.answers.plus(accesses, answer, remote);
+        }
         item.usedFromAfar |= remote;
         if (!item.usedFromAfar) {
             facts.run().ifPresent(run -> onRun(item, run, now));
@@ -207,7 +226,8 @@ public final class Replay {
     }
 
     private void onRun(TrackedItem item, RunChange change, long now) {
-        RunObservation run = RunObservation.of(change, item.state.roundTripsPerAccess());
+        RunObservation run =
+                RunObservation.of(change, item.state.roundTripsPerAccess()).with(item.answers);
         Instant time = Instant.ofEpochMilli(now);
         item.book.observe(run, prices, time).ifPresent(part -> population.learn(part, prices));
         decide(item, decider.onRun(item.placement, run, time), now);
@@ -297,7 +317,11 @@ public final class Replay {
         Arrival arrival = new Arrival(now + assumptions.moveDuration().toMillis(), item, move);
         item.probation = null;
         item.moving = true;
-        moves.moved(arrival.millis(), item.placement.item(), move.target());
+        if (move.predictedArrival().isPresent()) {
+            moves.movedAhead(arrival.millis(), item.placement.item(), move.target());
+        } else {
+            moves.moved(arrival.millis(), item.placement.item(), move.target());
+        }
         if (arrival.millis() == now) {
             arrive(arrival);
         } else {

@@ -3,6 +3,7 @@ package io.foreshard.whatif;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.logs.Places;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Topologies with one partition a region. Pure functions on files. */
@@ -22,15 +24,41 @@ public final class RoundTrips {
     private static final Duration ALIKE = Duration.ofMillis(100);
     private static final double NANOS_PER_MILLI = 1e6;
 
+    /** Light needs 1 ms for 100 km of fibre and back, and cables are about half again as long as the direct way. */
+    private static final double MILLIS_PER_KILOMETRE = 0.015;
+
+    private static final long WITHIN_AREA_MILLIS = 15;
+    private static final Duration BETWEEN_ZONES = Duration.ofMillis(1);
+
     private RoundTrips() {}
 
     /** All pairs of regions are equally far from each other. */
     public static Topology alike(Collection<Region> regions) {
+        return between(regions, (from, to) -> ALIKE);
+    }
+
+    /** Estimates the round trips from the positions of the regions. One whose position is unknown is as far from all others as in {@link #alike}. */
+    static Topology estimated(Collection<Region> regions) {
+        return between(
+                regions,
+                (from, to) -> Places.kilometres(from, to)
+                        .map(kilometres -> withoutZone(from).equals(withoutZone(to))
+                                ? BETWEEN_ZONES
+                                : Duration.ofMillis(
+                                        Math.max(WITHIN_AREA_MILLIS, Math.round(kilometres * MILLIS_PER_KILOMETRE))))
+                        .orElse(ALIKE));
+    }
+
+    private static String withoutZone(Region region) {
+        return region.name().replaceFirst("(?<=[0-9])-?[a-z]$", "");
+    }
+
+    private static Topology between(Collection<Region> regions, BiFunction<Region, Region, Duration> roundTrip) {
         Map<Region, Map<Region, Duration>> trips = new HashMap<>();
         for (Region from : regions) {
             for (Region to : regions) {
                 if (from.compareTo(to) < 0) {
-                    trips.computeIfAbsent(from, unseen -> new HashMap<>()).put(to, ALIKE);
+                    trips.computeIfAbsent(from, unseen -> new HashMap<>()).put(to, roundTrip.apply(from, to));
                 }
             }
         }

@@ -2,8 +2,8 @@ package io.foreshard.whatif;
 
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.ConfigurationException;
-import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PlacementSettings;
@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Replays your access logs and answers whether Foreshard would have helped. It needs no deployment.",
             "",
-            "A log is JSON, CSV, TSV, or the text of nginx, Apache, ALB or CloudFront, in any order, packed with gzip or"
+            "A log is JSON, CSV, TSV, logfmt, or the text of nginx, Apache, ALB or CloudFront, in any order, packed with gzip or"
                     + " not. Fields with obvious names are found automatically. A FIELD is a name, a.b in nested JSON,"
                     + " or 'NAME ~ PATTERN' for the part that a regular expression's first group matches.",
             ""
@@ -65,13 +65,19 @@ public final class WhatIf implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "LOG", description = "A file, or REGION=FILE if all its accesses come from that region")
+    @Parameters(
+            paramLabel = "LOG",
+            description = "A file, a folder or a pattern, or REGION=FILE if all its accesses come from that region")
     private List<String> logs = List.of();
 
     @Mixin
     private MappingOptions mapping = new MappingOptions();
 
-    @Option(names = "--trace", paramLabel = "FILE", description = "The same as a LOG")
+    @Option(
+            names = "--trace",
+            paramLabel = "FILE",
+            description =
+                    "The same as a LOG. With --cost, the model is plain: equal distances, instant moves, no cache")
     private List<Path> traces = List.of();
 
     @Option(
@@ -94,7 +100,7 @@ public final class WhatIf implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "CSV with a header and rows region,region,milliseconds (default: roundTrips of the first policy "
-                            + "that has them, else all regions are equally far apart)")
+                            + "that has them, else estimated from the positions of the regions)")
     private @Nullable Path roundTrips;
 
     @Option(
@@ -103,12 +109,8 @@ public final class WhatIf implements Callable<Integer> {
             description = "Where all data is today (default: each item starts in the region of its first access)")
     private @Nullable String home;
 
-    @Option(
-            names = "--move-duration",
-            paramLabel = "DURATION",
-            description = "How long a move takes, such as 30s, for the planner and for every fixed rule alike"
-                    + " (default: ${DEFAULT-VALUE})")
-    private String moveDuration = "0s";
+    @Mixin
+    private ModelOptions model = new ModelOptions();
 
     @Option(
             names = "--html",
@@ -145,19 +147,19 @@ public final class WhatIf implements Callable<Integer> {
 
     private Answer answer() throws IOException {
         List<PolicyConfiguration> configurations = configurations();
-        Duration duration = DurationText.parse(moveDuration);
+        model.check();
         List<LogFile> files = files();
         Set<String> mappings = new LinkedHashSet<>();
         ReadOptions options = mapping.over(configuredMapping(configurations), namedRegions(configurations));
         LogReading reading = new LogReading(this::log);
         AccessLog log = reading.read(files, options, used -> show(used, mappings));
-        if (log.skipped().count() > 0) {
+        if (log.skipped().count() + log.skipped().files() > 0) {
             log(log.skipped() + "\nskipped " + Verdict.count(log.skipped().count(), "row") + ", read "
                     + log.accesses().size());
         }
         showFirst(log.accesses().get(0));
         SortedSet<Region> regions = log.regions();
-        Assumptions assumptions = new Assumptions(home == null ? null : home(home, regions, options), duration);
+        Assumptions assumptions = model.assumptions(home == null ? null : home(home, regions, options), isPlain());
         List<String> notes = new ArrayList<>(Notes.ofHome(assumptions.home(), knownRegions(regions, options)));
         notes.addAll(Notes.ofCountries(reading.countryCodes()));
         if (assumptions.home() != null) {
@@ -168,28 +170,76 @@ public final class WhatIf implements Callable<Integer> {
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
         Comparison comparison =
                 new Comparison(log, topology(configurations, regions, log), move, assumptions, this::log);
-        Gains gains = comparison.gains(plan(comparison, configurations));
+        Caching caching = model.caching(log, tableGroups(), isPlain());
+        List<Comparison.Move> moves = plan(comparison, configurations, caching);
+        List<Breakdown.Step> steps = comparison.breakdown(caching).steps(moves);
+        Gains gains = comparison.gains(moves);
         WhatIfResult result = comparison.result(nameOf(files), false);
         List<Gains.Customer> customers = gains.customers();
         List<Gains.Customer> top = customers.stream()
                 .filter(customer -> customer.savedMs() > 0)
                 .limit(TOP_CUSTOMERS)
                 .toList();
-        boolean measured = roundTrips != null
-                || configurations.stream().anyMatch(one -> !one.roundTrips().isEmpty());
-        notes.addAll(Notes.of(log, result, assumptions, measured));
+        notes.addAll(Notes.ofLog(log));
+        notes.addAll(Notes.ofDistances(log.regions(), regions, distances(configurations)));
+        notes.addAll(Notes.ofModel(log, result, assumptions, !caching.equals(Caching.NONE)));
         return new Answer(
-                Verdict.of(result, log.skippedShare()),
+                Verdict.of(result, steps, log.skippedShare()),
                 result,
+                steps,
+                curve(comparison, settings(configurations.get(0)), moves, model.prices(log, cost != null), caching),
                 log.startMillis(),
                 log.endMillis(),
                 customers.size(),
                 regions.stream().map(Region::name).toList(),
                 log.skipped().count(),
+                log.skipped().excluded(),
                 top,
                 top.isEmpty() ? null : gains.example(top.get(0).customer()).orElseThrow(),
                 List.copyOf(notes),
                 List.copyOf(mappings));
+    }
+
+    private boolean isPlain() {
+        return !traces.isEmpty() && cost != null;
+    }
+
+    private Notes.Distances distances(List<PolicyConfiguration> configurations) {
+        if (roundTrips != null
+                || configurations.stream().anyMatch(one -> !one.roundTrips().isEmpty())) {
+            return Notes.Distances.GIVEN;
+        }
+        return isPlain() ? Notes.Distances.EQUAL : Notes.Distances.ESTIMATED;
+    }
+
+    private Set<String> tableGroups() {
+        return policies.stream()
+                .flatMap(file -> ConfigurationDocument.read(file).namesIn("tables").stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** @param moves those of these settings, which need not be replayed again */
+    private static List<Answer.Price> curve(
+            Comparison comparison,
+            PlacementSettings settings,
+            List<Comparison.Move> moves,
+            List<Double> prices,
+            Caching caching) {
+        double own = settings.moveCostRoundTrips();
+        return Stream.concat(Stream.of(own), prices.stream())
+                .distinct()
+                .sorted()
+                .map(price -> {
+                    List<Comparison.Move> made = price == own
+                            ? moves
+                            : comparison.replay(
+                                    "a move at " + price + " round trips",
+                                    settings.withMoveCost(price),
+                                    forecast -> forecast,
+                                    caching);
+                    return Answer.Price.of(price, comparison.breakdown(caching).withAllMeans(made));
+                })
+                .toList();
     }
 
     private List<PolicyConfiguration> configurations() {
@@ -202,10 +252,14 @@ public final class WhatIf implements Callable<Integer> {
                 : policies.stream().map(PolicyConfiguration::load).toList();
     }
 
-    private List<LogFile> files() {
-        List<LogFile> files = Stream.concat(
+    private List<LogFile> files() throws IOException {
+        List<LogFile> named = Stream.concat(
                         logs.stream().map(LogFile::parse), traces.stream().map(path -> new LogFile(path, null)))
                 .toList();
+        List<LogFile> files = new ArrayList<>();
+        for (LogFile one : named) {
+            files.addAll(one.expand());
+        }
         if (files.isEmpty()) {
             throw new CommandLine.ParameterException(spec.commandLine(), "Name at least one log.");
         }
@@ -275,19 +329,23 @@ public final class WhatIf implements Callable<Integer> {
     }
 
     /** Replays all policies, and returns the moves of the first. */
-    private List<Comparison.Move> plan(Comparison comparison, List<PolicyConfiguration> configurations) {
+    private List<Comparison.Move> plan(
+            Comparison comparison, List<PolicyConfiguration> configurations, Caching caching) {
         List<List<Comparison.Move>> moves = new ArrayList<>();
         for (int i = 0; i < configurations.size(); i++) {
             String name = policies.isEmpty()
                     ? WhatIfResult.FORESHARD
                     : policies.get(i).toString();
-            PlacementSettings settings = configurations.get(i).planner().placement();
-            // A policy keeps its own price. Without one, the planner has to know what it is charged.
-            Double given = cost;
-            moves.add(comparison.plan(
-                    name, policies.isEmpty() && given != null ? settings.withMoveCost(given) : settings));
+            moves.add(comparison.replay(name, settings(configurations.get(i)), forecast -> forecast, caching));
+            comparison.add(name, moves.get(i));
         }
         return moves.get(0);
+    }
+
+    /** A policy keeps its own price. Without one, the planner has to know what it is charged. */
+    private PlacementSettings settings(PolicyConfiguration configuration) {
+        PlacementSettings settings = configuration.planner().placement();
+        return policies.isEmpty() && cost != null ? settings.withMoveCost(cost) : settings;
     }
 
     private Topology topology(List<PolicyConfiguration> configurations, SortedSet<Region> used, AccessLog log)
@@ -295,6 +353,9 @@ public final class WhatIf implements Callable<Integer> {
         Optional<PolicyConfiguration> first = configurations.stream()
                 .filter(one -> !one.roundTrips().isEmpty())
                 .findFirst();
+        if (distances(configurations) == Notes.Distances.ESTIMATED) {
+            return RoundTrips.estimated(used);
+        }
         if (roundTrips != null || first.isEmpty()) {
             return RoundTrips.read(roundTrips, used);
         }

@@ -58,14 +58,6 @@ public record WhatIfResult(
         }
     }
 
-    /** The placement in which nothing moves. */
-    Placement unmoved() {
-        return placements.stream()
-                .filter(one -> !one.policy() && one.name().equals(FixedRules.SIMPLEST.get(0)))
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** As a table. */
     public void print(PrintWriter out) {
         print(out, true);

@@ -10,6 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,9 +107,12 @@ class UntidyLogsTest {
     }
 
     @Test
-    void statesThatLookLikeCountriesGiveAWarning() throws IOException {
+    void statesThatLookLikeCountriesGiveAQuestionAndThenAWarning() throws IOException {
         String states = table("region", "CA", "DE", "CO", "TX");
-        run(0, states);
+        run(2, states);
+        assertPrintedInOrder("A state or a province is no region", "--region region (such as 'CA'");
+
+        run(0, states, "--region=region");
         assertPrintedInOrder("Warning: ", "DE as eu-central; CA, CO as us-east.", "such as 'TX'", "orth it: ");
 
         run(0, states, "--alias=us-west=CA,CO", "--alias=us-east=DE,TX");
@@ -140,7 +144,7 @@ class UntidyLogsTest {
         assertNotPrinted("ms apart");
 
         run(0, table("region", "eu"), "--home=us");
-        assertPrintedInOrder("round trips of 100 ms", "100 ms apart");
+        assertPrintedInOrder("100 ms apart", "round trips of 100 ms");
     }
 
     @Test
@@ -181,4 +185,62 @@ class UntidyLogsTest {
         run(2, log, "--home=us-esat", "--config=" + regions);
         assertPrintedInOrder("--home us-esat: expected one of");
     }
+
+    @Test
+    void twoPlausibleFieldsAreBothNamedWithTheirFlags() throws IOException {
+        run(2, "time,org_id,workspace_id,country\n1767254400,a,x,DE\n1767254401,a,y,JP\n");
+        assertPrintedInOrder(
+                "Which one holds the customer?", "--customer org_id (such as 'a')", "--customer workspace_id");
+
+        run(2, table("cloud_region,client_country", "us-east-1,DE", "us-east-1,JP"));
+        assertPrintedInOrder("--region cloud_region", "--region client_country");
+    }
+
+    @Test
+    void theProviderIsNoCustomerAndTheUploadIsNotTheTime() throws IOException {
+        run(
+                0,
+                "server_upload_time,sent,asOrg,user_id,country\n2026-01-02 10:00:00,2026-01-01 08:00:00,a carrier,ann,DE\n");
+        assertPrintedInOrder("reads ann:* from eu-central at 2026-01-01T08:00:00Z");
+    }
+
+    @Test
+    void logfmtAndThePrefixOfKubernetesAreRead() throws IOException {
+        String pairs = "at=info msg=\"a \\\"b\\\" tenant=no\" tenant=\"acme inc\" country=JP\n";
+        String prefix = "2026-01-01T08:00:00.000000000Z stdout F ";
+        for (String log : List.of(
+                "ts=2026-01-01T08:00:00Z " + pairs,
+                "2026-01-01T08:00:00+00:00 app[web.1]: " + pairs,
+                prefix + pairs,
+                prefix + "{\"tenant\":\"acme inc\",\"country\":\"JP\"}\n")) {
+            run(0, log);
+            assertPrintedInOrder("reads acme inc:* from ap-northeast at 2026-01-01T08:00:00Z");
+        }
+    }
+
+    @Test
+    void aLineThatIsTooLongIsReportedUnlessItIsAnArrayOfRecords() throws IOException {
+        run(0, table("region", "eu", "x".repeat(17_000_000), "eu"));
+        assertPrintedInOrder("line 3: the line has more than 16 million characters", "skipped 1 row, read 2");
+
+        String record = "{\"time\":1767254400,\"tenant\":\"acme\",\"region\":\"eu\",\"note\":\""
+                + "a,\\\"},{".repeat(1300) + "\"}";
+        run(0, "[" + String.join(",", Collections.nCopies(2000, record)) + "]");
+        assertPrintedInOrder("2,000 accesses");
+    }
+
+@Test
+void aDateWithoutPunctuationIsNoNumberOfMilliseconds() throws IOException {
+run(0, "TIMESTAMP,USER_ID,country\n20260101080000.250,ann,DE\n");
+assertPrintedInOrder("at 2026-01-01T08:00:00.250Z");
+}
+
+@Test
+void aFieldThatMostRecordsLackIsNotTakenInSilence() throws IOException {
+run(2, "time,tenant,who,country\n1767254400,x,a,DE\n1767254401,,b,DE\n1767254402,,c,DE\n");
+assertPrintedInOrder("missing from most records", "--customer tenant");
+
+run(0, table("event_time,country", "1767254400,DE", ",DE", ",DE"));
+assertPrintedInOrder("time: time", "3 accesses");
+}
 }

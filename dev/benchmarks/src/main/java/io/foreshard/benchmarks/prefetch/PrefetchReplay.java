@@ -7,6 +7,7 @@ import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.whatif.Access;
+import io.foreshard.whatif.StandingCopy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,19 +119,11 @@ final class PrefetchReplay {
     /** @param awaited whether it was fetched ahead and has not been asked for yet */
     private record Copy(long comesAt, long keptUntil, boolean awaited) {}
 
-    /** An entry of a region's index of standing copies. */
-    private static final class Standing {
-        private long lastUse;
-        private int unreadRefreshes;
-        private long fetchedAt = Long.MIN_VALUE;
-        private long currentFrom = Long.MAX_VALUE;
-    }
-
     /** A region with its cache, which has no bound of bytes. */
     private final class Place {
         private final Region here;
         private final Map<ItemId, Copy> copies = new HashMap<>();
-        private final Map<ItemId, Standing> index = new HashMap<>();
+        private final Map<ItemId, StandingCopy> index = new HashMap<>();
         private final RequestPrefetch prefetch;
         private final PrefetchLedger<ItemId> ledger = new PrefetchLedger<>(MAX_OUTSTANDING);
         private long expiredAt;
@@ -184,24 +177,14 @@ final class PrefetchReplay {
 
         void use(ItemId item, Region home, long now, boolean isRead) {
             if (strategy == Strategy.STANDING && !home.equals(here)) {
-                Standing standing = index.compute(
-                        item,
-                        (same, known) -> known != null && settings.standing().keeps(known.lastUse, now)
-                                ? known
-                                : new Standing());
-                standing.lastUse = now;
-                if (isRead) {
-                    standing.unreadRefreshes = 0;
-                    standing.currentFrom = now;
-                }
+                index.computeIfAbsent(item, unseen -> new StandingCopy(settings.standing()))
+                        .use(now, isRead);
             }
         }
 
         private boolean isStanding(ItemId item, long now) {
-            Standing standing = index.get(item);
-            return standing != null
-                    && now >= standing.currentFrom
-                    && settings.standing().keeps(standing.lastUse, now);
+            StandingCopy standing = index.get(item);
+            return standing != null && standing.isCurrent(now);
         }
 
         /** The copy that is here or on its way. */
@@ -227,23 +210,15 @@ final class PrefetchReplay {
             }
         }
 
-        /** A refresh is taken to begin as late as the merging of changes can make it, and brings all changes until then. */
         void written(ItemId item, Region home, long now) {
             copies.remove(item);
             ledger.drop(item);
             prefetch.written(item, now);
-            Standing standing = index.get(item);
-            if (standing == null) {
-                return;
-            }
-            if (now >= standing.fetchedAt
-                    && settings.standing().fetchesAgain(standing.lastUse, standing.unreadRefreshes, now)
-                    && prefetch.afford(home, settings.itemBytes(), now)) {
-                standing.fetchedAt = now + StandingRule.MERGE_MILLIS;
-                standing.unreadRefreshes++;
+            StandingCopy standing = index.get(item);
+            if (standing != null
+                    && standing.changed(now, roundTrip(home), () -> prefetch.afford(home, settings.itemBytes(), now))) {
                 sent++;
             }
-            standing.currentFrom = now < standing.fetchedAt ? standing.fetchedAt + roundTrip(home) : Long.MAX_VALUE;
         }
 
         private long roundTrip(Region home) {

@@ -104,6 +104,13 @@ public final class ConfigurationDocument {
         return put(segments, value);
     }
 
+    /** Returns the keys of a top-level section; none if it is absent. */
+    public List<String> namesIn(String section) {
+        return root.get(section) instanceof Map<?, ?> entries
+                ? entries.keySet().stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
     /** Replaces the section {@code accessLogs}. */
     public ConfigurationDocument set(AccessLogConfiguration mapping) {
         root.remove(AccessLogConfiguration.SECTION);

@@ -1,8 +1,8 @@
 package io.foreshard.core.mobility;
 
+import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.io.DataInput;
 
 /**
  * What has answered some accesses, as far as their log says. No access counts in more than one of the first four. Immutable.
@@ -15,21 +15,34 @@ import java.io.DataInput;
  */
 public record AnswerCounts(int cached, int spared, int near, int far, int kept) {
 
-public static final AnswerCounts UNKNOWN = new AnswerCounts(0, 0, 0, 0, 0);
+    public static final AnswerCounts UNKNOWN = new AnswerCounts(0, 0, 0, 0, 0);
 
-/** Returns for how many accesses the log names what has answered. */
-public long known() { return (long) cached + spared + near + far; }
+    /** Returns for how many accesses the log names what has answered. */
+    public long known() {
+        return (long) cached + spared + near + far;
+    }
 
-public AnswerCounts plus(AnswerCounts more) {
-return more.known() == 0 ? this : new AnswerCounts(cached + more.cached, spared + more.spared, near + more.near, far + more.far, kept + more.kept);
-}
+    public AnswerCounts plus(AnswerCounts more) {
+        return more.known() == 0
+                ? this
+                : new AnswerCounts(
+                        cached + more.cached, spared + more.spared, near + more.near, far + more.far, kept + more.kept);
+    }
 
-public void writeTo(DataOutput out) throws IOException {
-out.writeBoolean(known() > 0);
-if (known() > 0) { out.writeInt(cached); out.writeInt(spared); out.writeInt(near); out.writeInt(far); out.writeInt(kept); }
-}
+    public void writeTo(DataOutput out) throws IOException {
+        out.writeBoolean(known() > 0);
+        if (known() > 0) {
+            out.writeInt(cached);
+            out.writeInt(spared);
+            out.writeInt(near);
+            out.writeInt(far);
+            out.writeInt(kept);
+        }
+    }
 
-public static AnswerCounts readFrom(DataInput in) throws IOException {
-return in.readBoolean() ? new AnswerCounts(in.readInt(), in.readInt(), in.readInt(), in.readInt(), in.readInt()) : UNKNOWN;
-}
+    public static AnswerCounts readFrom(DataInput in) throws IOException {
+        return in.readBoolean()
+                ? new AnswerCounts(in.readInt(), in.readInt(), in.readInt(), in.readInt(), in.readInt())
+                : UNKNOWN;
+    }
 }

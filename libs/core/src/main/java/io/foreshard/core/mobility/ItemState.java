@@ -47,8 +47,10 @@ public final class ItemState {
         return runs.current();
     }
 
-/** Returns the present run as it stands, to be published under this mark. */
-public Optional<RunChange> runAt(String mark) { return runs.current().map(run -> new RunChange(run, runs.previous(), mark)); }
+    /** Returns the present run as it stands, to be published under this mark. */
+    public Optional<RunChange> runAt(String mark) {
+        return runs.current().map(run -> new RunChange(run, runs.previous(), mark));
+    }
 
     /** Accesses since the first one. */
     public long accesses() {

@@ -53,7 +53,7 @@ final class AdaptiveDecider implements PlacementDecider {
     @Override
     public List<PlacementDecision> onRun(ItemPlacement item, RunObservation run, Instant now) {
         item.hints.accessed(run.region(), run.start().toEpochMilli());
-boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
+        boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
         makeUpTicks(item, (begins ? run.start() : run.lastAccess()).toEpochMilli());
         return intake.take(item, run, now.toEpochMilli()) ? consider(item, MoveTrigger.RUN, now) : List.of();
     }
@@ -76,8 +76,10 @@ boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
                 .map(region -> item.moves.millisUnderWay(region, now.toEpochMilli()))
                 .orElse(OptionalLong.empty());
         boolean asked = item.pendingTarget(now).isPresent();
-if (gate.takeHome(item, home, now)) {
-if (asked) { item.need.moved(now.toEpochMilli()); }
+        if (gate.takeHome(item, home, now)) {
+            if (asked) {
+                item.need.moved(now.toEpochMilli());
+            }
             took.ifPresent(intake.experience(item)::bookMove);
             item.virtual.moved(item.homeIndex(), now.toEpochMilli(), intake.prices(item));
         }

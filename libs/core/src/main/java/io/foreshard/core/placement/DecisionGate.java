@@ -19,7 +19,8 @@ record DecisionGate(PlacementSettings settings, PlacementConstraints constraints
             return refusal;
         }
         long coolUntil = item.moves.coolUntil();
-        if (now.toEpochMilli() >= coolUntil) { return item.need.obstacle(target);
+        if (now.toEpochMilli() >= coolUntil) {
+            return item.need.obstacle(target);
         }
         String why = item.moves.hasFailed()
                 ? "the last move was refused or aborted, and the next attempt waits"

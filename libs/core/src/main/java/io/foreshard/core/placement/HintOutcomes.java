@@ -1,8 +1,8 @@
 package io.foreshard.core.placement;
 
+import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.io.DataInput;
 
 /**
  * Learns how often hints come true. A forecast of one access per hour may mean one in every hour, or a burst once per day, so the probability of any access
@@ -11,26 +11,40 @@ import java.io.DataInput;
  */
 final class HintOutcomes {
 
-/** The counts of a group are halved at this size, so that they follow a change of the traffic. */
-private static final int MAX_HINTS = 20_000;
+    /** The counts of a group are halved at this size, so that they follow a change of the traffic. */
+    private static final int MAX_HINTS = 20_000;
 
-private final double[] given = new double[ItemHints.GROUPS];
-private final double[] cameTrue = new double[ItemHints.GROUPS];
+    private final double[] given = new double[ItemHints.GROUPS];
+    private final double[] cameTrue = new double[ItemHints.GROUPS];
 
-/** @param ifIndependent the probability for accesses without bursts, which counts like one outcome */
-double probability(int group, double ifIndependent) { return (cameTrue[group] + ifIndependent) / (given[group] + 1); }
+    /** @param ifIndependent the probability for accesses without bursts, which counts like one outcome */
+    double probability(int group, double ifIndependent) {
+        return (cameTrue[group] + ifIndependent) / (given[group] + 1);
+    }
 
-void book(int group, boolean hasComeTrue) {
-given[group]++;
-cameTrue[group] += hasComeTrue ? 1 : 0;
-if (given[group] >= MAX_HINTS) { given[group] /= 2; cameTrue[group] /= 2; }
-}
+    void book(int group, boolean hasComeTrue) {
+        given[group]++;
+        cameTrue[group] += hasComeTrue ? 1 : 0;
+        if (given[group] >= MAX_HINTS) {
+            given[group] /= 2;
+            cameTrue[group] /= 2;
+        }
+    }
 
-void add(HintOutcomes other) {
-for (int group = 0; group < given.length; group++) { given[group] += other.given[group]; cameTrue[group] += other.cameTrue[group]; }
-}
+    void add(HintOutcomes other) {
+        for (int group = 0; group < given.length; group++) {
+            given[group] += other.given[group];
+            cameTrue[group] += other.cameTrue[group];
+        }
+    }
 
-void writeTo(DataOutput out) throws IOException { StateBytes.write(out, given); StateBytes.write(out, cameTrue); }
+    void writeTo(DataOutput out) throws IOException {
+        StateBytes.write(out, given);
+        StateBytes.write(out, cameTrue);
+    }
 
-void readFrom(DataInput in) throws IOException { StateBytes.read(in, given); StateBytes.read(in, cameTrue); }
+    void readFrom(DataInput in) throws IOException {
+        StateBytes.read(in, given);
+        StateBytes.read(in, cameTrue);
+    }
 }

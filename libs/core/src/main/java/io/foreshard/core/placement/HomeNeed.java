@@ -1,13 +1,13 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.Region;
-import java.io.DataOutput;
-import java.util.Map;
 import io.foreshard.core.mobility.AnswerTally;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.io.IOException;
 import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Knows where a copy serves an item's users as well as a move would. A read usually announces a visit that will write too, and the item should be there by
@@ -15,44 +15,65 @@ import java.io.DataInput;
  */
 final class HomeNeed {
 
-/** A region that writes with one access in twenty is in such a row for 4 % of the time. */
-private static final int READS_OF_A_READER = 64;
+    /** A region that writes with one access in twenty is in such a row for 4 % of the time. */
+    private static final int READS_OF_A_READER = 64;
 
-/** Holds the regions whose latest access was a read that a copy can answer. */
-private final Map<Region, Integer> readsInRow = new TreeMap<>();
+    /** Holds the regions whose latest access was a read that a copy can answer. */
+    private final Map<Region, Integer> readsInRow = new TreeMap<>();
 
-private long neededAtMillis;
-private long movedAtMillis = ItemPlacement.NEVER;
+    private long neededAtMillis;
+    private long movedAtMillis = ItemPlacement.NEVER;
 
-void observe(AnswerTally answers) {
-neededAtMillis = Math.max(neededAtMillis, answers.lastNeedMillis());
-readsInRow.clear();
-answers.regions().forEach((region, row) -> {
-if (row.readsInRow() > 0) { readsInRow.put(region, (int) Math.min(READS_OF_A_READER, row.readsInRow())); }
-});
-}
+    void observe(AnswerTally answers) {
+        neededAtMillis = Math.max(neededAtMillis, answers.lastNeedMillis());
+        readsInRow.clear();
+        answers.regions().forEach((region, row) -> {
+            if (row.readsInRow() > 0) {
+                readsInRow.put(region, (int) Math.min(READS_OF_A_READER, row.readsInRow()));
+            }
+        });
+    }
 
-/** A move that the planner has asked for is complete. */
-void moved(long nowMillis) { movedAtMillis = nowMillis; }
+    /** A move that the planner has asked for is complete. */
+    void moved(long nowMillis) {
+        movedAtMillis = nowMillis;
+    }
 
-/** Returns whether the accesses of this region cost nothing, wherever the item is. */
-boolean onlyReads(Region region) { return readsInRow.getOrDefault(region, 0) == READS_OF_A_READER; }
+    /** Returns whether the accesses of this region cost nothing, wherever the item is. */
+    boolean onlyReads(Region region) {
+        return readsInRow.getOrDefault(region, 0) == READS_OF_A_READER;
+    }
 
-Optional<Obstacle> obstacle(Region target) {
-if (onlyReads(target)) { return obstacleOf("copies answer the accesses from " + target + ", whose latest " + READS_OF_A_READER + " were all reads"); }
-return readsInRow.containsKey(target) && neededAtMillis <= movedAtMillis
-? obstacleOf("it has only been read since its last move, and a copy in " + target + " answers such reads") : Optional.empty();
-}
+    Optional<Obstacle> obstacle(Region target) {
+        if (onlyReads(target)) {
+            return obstacleOf("copies answer the accesses from " + target + ", whose latest " + READS_OF_A_READER
+                    + " were all reads");
+        }
+        return readsInRow.containsKey(target) && neededAtMillis <= movedAtMillis
+                ? obstacleOf(
+                        "it has only been read since its last move, and a copy in " + target + " answers such reads")
+                : Optional.empty();
+    }
 
-private static Optional<Obstacle> obstacleOf(String text) { return Optional.of(new Obstacle(Standing.Cause.COPIES, "copies", text, Obstacle.UNTIL_NEWS)); }
+    private static Optional<Obstacle> obstacleOf(String text) {
+        return Optional.of(new Obstacle(Standing.Cause.COPIES, "copies", text, Obstacle.UNTIL_NEWS));
+    }
 
-void writeTo(DataOutput out) throws IOException {
-out.writeLong(neededAtMillis); out.writeLong(movedAtMillis); out.writeInt(readsInRow.size());
-for (Map.Entry<Region, Integer> row : readsInRow.entrySet()) { out.writeUTF(row.getKey().name()); out.writeByte(row.getValue()); }
-}
+    void writeTo(DataOutput out) throws IOException {
+        out.writeLong(neededAtMillis);
+        out.writeLong(movedAtMillis);
+        out.writeInt(readsInRow.size());
+        for (Map.Entry<Region, Integer> row : readsInRow.entrySet()) {
+            out.writeUTF(row.getKey().name());
+            out.writeByte(row.getValue());
+        }
+    }
 
-void readFrom(DataInput in) throws IOException {
-neededAtMillis = in.readLong(); movedAtMillis = in.readLong();
-for (int left = in.readInt(); left > 0; left--) { readsInRow.put(new Region(in.readUTF()), in.readUnsignedByte()); }
-}
+    void readFrom(DataInput in) throws IOException {
+        neededAtMillis = in.readLong();
+        movedAtMillis = in.readLong();
+        for (int left = in.readInt(); left > 0; left--) {
+            readsInRow.put(new Region(in.readUTF()), in.readUnsignedByte());
+        }
+    }
 }

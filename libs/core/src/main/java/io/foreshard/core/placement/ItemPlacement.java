@@ -37,7 +37,7 @@ public final class ItemPlacement {
 
     private static final int VERSION = 8;
 
-private static final int WITHOUT_COPIES = 7;
+    private static final int WITHOUT_COPIES = 7;
 
     /** The version of release 0.3. */
     private static final int WITH_FOURTEEN_RULES = 6;
@@ -56,8 +56,8 @@ private static final int WITHOUT_COPIES = 7;
     final ItemPrice price = new ItemPrice();
     final MoveState moves = new MoveState();
     final HomeNeed need = new HomeNeed();
-final ItemHints hints = new ItemHints();
-final StayReasons reasons = new StayReasons();
+    final ItemHints hints = new ItemHints();
+    final StayReasons reasons = new StayReasons();
     final Timetable timetable = new Timetable();
     final DwellTable dwell = new DwellTable();
     final LearnedRule learned = new LearnedRule();
@@ -219,7 +219,9 @@ final StayReasons reasons = new StayReasons();
         out.writeLong(lookAgainMillis);
         dwell.writeTo(out);
         learned.writeTo(out);
-        out.writeLong(quietUntil); need.writeTo(out); hints.writeTo(out);
+        out.writeLong(quietUntil);
+        need.writeTo(out);
+        hints.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are cut off or of an unknown version */
@@ -242,7 +244,11 @@ final StayReasons reasons = new StayReasons();
         }
         placement.dwell.readFrom(in);
         placement.learned.readFrom(in, released);
-        placement.quietUntil = in.readLong(); if (version > WITHOUT_COPIES) { placement.need.readFrom(in); placement.hints.readFrom(in); }
+        placement.quietUntil = in.readLong();
+        if (version > WITHOUT_COPIES) {
+            placement.need.readFrom(in);
+            placement.hints.readFrom(in);
+        }
         return placement;
     }
 

@@ -29,7 +29,7 @@ public final class Population {
 
     private static final int VERSION = 9;
 
-private static final int WITHOUT_HINTS = 8;
+    private static final int WITHOUT_HINTS = 8;
 
     /** The version of release 0.3, which had fourteen rules and knew nothing of first visits. */
     private static final int WITH_FOURTEEN_RULES = 7;
@@ -38,7 +38,8 @@ private static final int WITHOUT_HINTS = 8;
     private static final int WITH_ONE_TRUST = 5;
 
     final DwellTable dwell = new DwellTable();
-    final FirstVisits firstVisits = new FirstVisits(); final HintOutcomes hints = new HintOutcomes();
+    final FirstVisits firstVisits = new FirstVisits();
+    final HintOutcomes hints = new HintOutcomes();
     private final SortedMap<Integer, Experience> byPriceClass = new TreeMap<>();
     private final BenefitTrust trust = new BenefitTrust();
 
@@ -62,7 +63,8 @@ private static final int WITHOUT_HINTS = 8;
                 (priceClass, experience) -> experienceOf(priceClass).add(experience));
         dwell.addAll(other.dwell);
         trust.add(other.trust);
-        firstVisits.add(other.firstVisits); hints.add(other.hints);
+        firstVisits.add(other.firstVisits);
+        hints.add(other.hints);
     }
 
     public byte[] toBytes() {
@@ -77,7 +79,8 @@ private static final int WITHOUT_HINTS = 8;
         }
         dwell.writeTo(out);
         trust.writeTo(out);
-        firstVisits.writeTo(out); hints.writeTo(out);
+        firstVisits.writeTo(out);
+        hints.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are not of a known version */
@@ -102,7 +105,12 @@ private static final int WITHOUT_HINTS = 8;
             new FadingRidge(MoveFeatures.COUNT).readFrom(in); // the retired regression for moves between accesses
         }
         population.trust.readFrom(in, version != WITH_ONE_TRUST);
-        if (version > WITH_FOURTEEN_RULES) { population.firstVisits.readFrom(in); } if (version > WITHOUT_HINTS) { population.hints.readFrom(in); }
+        if (version > WITH_FOURTEEN_RULES) {
+            population.firstVisits.readFrom(in);
+        }
+        if (version > WITHOUT_HINTS) {
+            population.hints.readFrom(in);
+        }
         return population;
     }
 }

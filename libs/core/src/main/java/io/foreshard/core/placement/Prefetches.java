@@ -19,7 +19,7 @@ record Prefetches(DecisionGate gate, HintOutcomes outcomes) {
      */
     Optional<Prefetch> decide(ItemPlacement item, long fromMillis, long nowMillis) {
         item.hints.settle(outcomes, nowMillis);
-Duration timeToLive = gate.settings().prefetchTimeToLive();
+        Duration timeToLive = gate.settings().prefetchTimeToLive();
         long until = fromMillis + timeToLive.toMillis();
         Region best = item.homeRegion();
         double most = 0;
@@ -34,10 +34,13 @@ Duration timeToLive = gate.settings().prefetchTimeToLive();
                 most = expected;
             }
         }
-        double ifIndependent = 1 - Math.exp(-most); if (ifIndependent < MIN_PROBABILITY || item.moves.hinted(best, nowMillis) || !gate.allowsPrefetch(item, best)) {
+        double ifIndependent = 1 - Math.exp(-most);
+        if (ifIndependent < MIN_PROBABILITY || item.moves.hinted(best, nowMillis) || !gate.allowsPrefetch(item, best)) {
             return Optional.empty();
         }
-        item.moves.hint(best, until); item.hints.watch(best, fromMillis, until); double probability = outcomes.probability(item.hints.group(), ifIndependent);
+        item.moves.hint(best, until);
+        item.hints.watch(best, fromMillis, until);
+        double probability = outcomes.probability(item.hints.group(), ifIndependent);
         String reason = "accesses from " + best + " are expected with probability " + Numbers.percent(probability);
         return Optional.of(
                 new Prefetch(item.item(), best, Instant.ofEpochMilli(fromMillis), probability, timeToLive, reason));

@@ -37,7 +37,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             return false;
         }
         item.need.observe(run.answers());
-item.price.measureAccess(run.roundTripsPerAccess());
+        item.price.measureAccess(run.roundTripsPerAccess());
         reclassify(item);
         long delayMillis = delayMillis(last, nowMillis);
         run.previous().ifPresent(previous -> finish(item, previous, nowMillis, delayMillis));
@@ -146,8 +146,9 @@ item.price.measureAccess(run.roundTripsPerAccess());
     /** Returns what accesses and moves of this item cost, and how long a move takes. */
     AccessCosts prices(ItemPlacement item) {
         return AccessCosts.of(
-                item.regions,
-                item.prices(configured, moveCostPerMiB),
-                experience(item).moveMillis()).freeFrom(region -> item.need.onlyReads(item.regions.region(region)));
+                        item.regions,
+                        item.prices(configured, moveCostPerMiB),
+                        experience(item).moveMillis())
+                .freeFrom(region -> item.need.onlyReads(item.regions.region(region)));
     }
 }

@@ -27,7 +27,7 @@ public record Standing(
         SCORE("That changes when more of its demand comes from afar, or when the threshold is lowered."),
         BENEFIT("That changes when more accesses are expected from there."),
         COPIES("That changes with a write or a strict read from there."),
-COOLDOWN("It may move again when that time has come."),
+        COOLDOWN("It may move again when that time has come."),
         RETRY("It may move when that time has come."),
         CONTROL_GROUP("That changes only with the options of the control group. You can still move it by hand."),
         POLICY("That changes when the policy is changed or removed."),

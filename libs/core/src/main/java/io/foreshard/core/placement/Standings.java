@@ -58,7 +58,9 @@ public final class Standings {
             return standing(item, Cause.NO_DEMAND, null, "its latest accesses came from its own region", null);
         }
         return gate.obstacle(item, latest, now)
-                .filter(obstacle -> obstacle.cause() == Cause.POLICY || obstacle.cause() == Cause.NO_ROOM || obstacle.cause() == Cause.COPIES)
+                .filter(obstacle -> obstacle.cause() == Cause.POLICY
+                        || obstacle.cause() == Cause.NO_ROOM
+                        || obstacle.cause() == Cause.COPIES)
                 .map(obstacle -> standing(item, obstacle.cause(), latest, obstacle.text(), null))
                 .orElseGet(() -> standing(
                         item,

@@ -129,12 +129,14 @@ public final class RequestPrefetch {
     }
 
     /** The listing did not take place, so the customer's next miss begins another. */
-public void cancelListing(ItemId item, PartitionId home) {
-Habit habit = habits.get(item.customerId());
-if (habit != null) { habit.listing(home, Long.MIN_VALUE); }
-}
+    public void cancelListing(ItemId item, PartitionId home) {
+        Habit habit = habits.get(item.customerId());
+        if (habit != null) {
+            habit.listing(home, Long.MIN_VALUE);
+        }
+    }
 
-/** The home has named the customer's items. Returns those that were not known, as candidates to follow the item that was used. */
+    /** The home has named the customer's items. Returns those that were not known, as candidates to follow the item that was used. */
     public List<Candidate> listed(ItemId item, List<String> names, long now) {
         if (names.isEmpty()) {
             return List.of(); // the home was a wrong guess

@@ -45,9 +45,11 @@ public record StandingRule(
     }
 
     /** Returns whether a value is small enough. One large value must not displace all others. */
-public boolean fits(long valueBytes) { return valueBytes < memoryBytes / 10; }
+    public boolean fits(long valueBytes) {
+        return valueBytes < memoryBytes / 10;
+    }
 
-public boolean keeps(long lastUseMillis, long nowMillis) {
+    public boolean keeps(long lastUseMillis, long nowMillis) {
         return nowMillis < lastUseMillis + lifetime.toMillis();
     }
 

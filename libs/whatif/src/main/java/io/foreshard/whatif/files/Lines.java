@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.foreshard.logs.LogText;
 import java.io.BufferedInputStream;
-import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,8 @@ final class Lines implements Closeable {
     private static final Map<String, String> OTHER_ARCHIVES =
             Map.of("504b0304", "zip", "28b52ffd", "zstd", "425a68", "bzip2", "fd377a58", "xz");
 
-    private final BufferedReader reader;
+    private final InputStream bytes;
+    private final BoundedLines reader;
 
     /** Whether the reader returns one character per byte, so that each line has yet to be decoded. */
     private final boolean raw;
@@ -42,13 +43,14 @@ final class Lines implements Closeable {
     private final Deque<String> ahead = new ArrayDeque<>();
     private long number;
 
-    private Lines(InputStream bytes, Charset charset) {
-        this.reader = new BufferedReader(new InputStreamReader(bytes, charset), BUFFER);
+    private Lines(InputStream bytes, Charset charset, LongConsumer onTooLong) {
+        this.bytes = bytes;
+        this.reader = new BoundedLines(new InputStreamReader(bytes, charset), onTooLong);
         this.raw = charset.equals(ISO_8859_1);
     }
 
     /** @throws IllegalArgumentException if it is a folder, or packed by something else than gzip */
-    static Lines open(Path file) throws IOException {
+    static Lines open(Path file, LongConsumer onTooLong) throws IOException {
         if (!Files.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
@@ -67,7 +69,7 @@ final class Lines implements Closeable {
                     ? new BufferedInputStream(new GZIPInputStream(packed, BUFFER), BUFFER)
                     : packed;
             skipHole(bytes);
-            return new Lines(bytes, charset(firstBytes(bytes)));
+            return new Lines(bytes, charset(firstBytes(bytes)), onTooLong);
         } catch (IOException | RuntimeException e) {
             packed.close();
             throw e;
@@ -119,8 +121,10 @@ final class Lines implements Closeable {
 
     /** Returns up to so many of the next lines, without consuming them. */
     List<String> peek(int count) throws IOException {
-        for (String line; ahead.size() < count && (line = read()) != null; ) {
+        long characters = 0;
+        for (String line; ahead.size() < count && characters < BoundedLines.MAX_LENGTH && (line = read()) != null; ) {
             ahead.add(line);
+            characters += line.length();
         }
         return ahead.stream().limit(count).toList();
     }
@@ -132,7 +136,7 @@ final class Lines implements Closeable {
     }
 
     private @Nullable String read() throws IOException {
-        String line = reader.readLine();
+        String line = reader.next();
         if (line == null) {
             return null;
         }
@@ -141,6 +145,6 @@ final class Lines implements Closeable {
 
     @Override
     public void close() throws IOException {
-        reader.close();
+        bytes.close();
     }
 }

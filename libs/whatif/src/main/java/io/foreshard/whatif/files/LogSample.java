@@ -2,6 +2,7 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.configuration.LogField;
 import io.foreshard.logs.AccessMapping;
+import io.foreshard.logs.LogText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -52,7 +54,7 @@ final class LogSample {
     }
 
     private static List<String> endings(String name) {
-        List<String> words = List.of(name.split("[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])"));
+        List<String> words = words(name);
         List<String> endings = new ArrayList<>();
         for (int i = 1; i < words.size(); i++) {
             endings.add(plain(String.join("", words.subList(i, words.size()))));
@@ -87,5 +89,45 @@ final class LogSample {
     boolean mostly(LogField field, Predicate<String> test) {
         List<String> values = values(field);
         return isUsed(field) && values.stream().filter(test).count() * 2 >= values.size();
+    }
+
+    /** Returns whether any word of a field's name is one of these. */
+    static boolean hasWord(LogField field, Set<String> words) {
+        return words(field.name()).stream().map(LogSample::plain).anyMatch(words::contains);
+    }
+
+    private static List<String> words(String name) {
+        return List.of(name.split("[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])"));
+    }
+
+    /** Returns the different values of a field, without NULL and the like. */
+    List<String> distinct(LogField field) {
+        return values(field).stream()
+                .filter(value -> !LogText.isPlaceholder(value))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the values of two fields, from the records that have both. */
+    List<Map.Entry<String, String>> pairs(LogField first, LogField second) {
+        List<Map.Entry<String, String>> pairs = new ArrayList<>();
+        for (Map<String, String> record : records) {
+            String one = AccessMapping.time(record, first);
+            String other = AccessMapping.time(record, second);
+            if (one != null && other != null && !LogText.isPlaceholder(one) && !LogText.isPlaceholder(other)) {
+                pairs.add(Map.entry(one, other));
+            }
+        }
+        return pairs;
+    }
+
+    /** Returns whether two fields disagree in more than a tenth of the records that have both. */
+    boolean disagree(LogField first, LogField second, BiPredicate<String, String> differ) {
+        List<Map.Entry<String, String>> pairs = pairs(first, second);
+        return pairs.stream()
+                                .filter(pair -> differ.test(pair.getKey(), pair.getValue()))
+                                .count()
+                        * 10
+                > pairs.size();
     }
 }

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rows of a log that are no access: how many there are of each kind, and where the first ones are. Not thread-safe. */
 public final class SkippedRows {
 
     static final String FORMAT_HINT = "If the lines have another form, give --format with one of combined, alb,"
-            + " cloudfront, csv and tsv, or describe them as nginx's log_format does, such as"
+            + " cloudfront, csv, tsv and logfmt, or describe them as nginx's log_format does, such as"
             + " --format '$remote_addr [$time_local] \"$request\"'.";
 
     private static final int MAX_LINES = 5;
@@ -35,6 +36,31 @@ public final class SkippedRows {
 
     private final Map<RejectionReason, Kind> kinds = new EnumMap<>(RejectionReason.class);
 
+    private final List<String> reasonsOfFiles = new ArrayList<>();
+    private long files;
+    private long excluded;
+
+    void addFiles(int count, String why) {
+        files += count;
+        if (reasonsOfFiles.size() < MAX_LINES) {
+            reasonsOfFiles.add(why);
+        }
+    }
+
+    /** Returns how many files of a folder or a pattern were left out as a whole. */
+    public long files() {
+        return files;
+    }
+
+    void addExcluded() {
+        excluded++;
+    }
+
+    /** Returns how many records {@code accessLogs.only} has excluded. They are sound, and not part of {@link #count}. */
+    public long excluded() {
+        return excluded;
+    }
+
     void add(Path file, long line, Rejected<?> rejected) {
         Kind kind = kinds.computeIfAbsent(rejected.reason(), first -> new Kind(file, rejected.detail()));
         if (kind.lines.size() < MAX_LINES && kind.file.equals(file)) {
@@ -49,14 +75,15 @@ public final class SkippedRows {
 
     /** Explains why a log cannot be replayed at all: these rows, the conclusion, and how to name the format if that is what failed. */
     public String refusal(String conclusion) {
-        return this + "; " + conclusion
+        return this + (kinds.isEmpty() ? "\n" : "; ") + conclusion
                 + (kinds.containsKey(RejectionReason.UNKNOWN_ENCODING) ? "\n" + FORMAT_HINT : "");
     }
 
     /** A line for each kind; empty if there are none. */
     @Override
     public String toString() {
-        return kinds.values().stream().map(SkippedRows::line).collect(Collectors.joining("\n"));
+        return Stream.concat(reasonsOfFiles.stream(), kinds.values().stream().map(SkippedRows::line))
+                .collect(Collectors.joining("\n"));
     }
 
     private static String line(Kind kind) {

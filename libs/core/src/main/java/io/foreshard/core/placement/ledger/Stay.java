@@ -50,7 +50,20 @@ public record Stay(
         return accesses - remote;
     }
 
-Stay costing(double cost, double saved) {
-return new Stay(home, previousOrNull, begin, end, accesses, remote, expectedOrNull, moved, predictedMillis, saved, cost, Math.min(minMillis, cost), returned);
-}
+    Stay costing(double cost, double saved) {
+        return new Stay(
+                home,
+                previousOrNull,
+                begin,
+                end,
+                accesses,
+                remote,
+                expectedOrNull,
+                moved,
+                predictedMillis,
+                saved,
+                cost,
+                Math.min(minMillis, cost),
+                returned);
+    }
 }

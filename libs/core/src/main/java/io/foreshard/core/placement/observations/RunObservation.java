@@ -1,8 +1,7 @@
 package io.foreshard.core.placement.observations;
 
-import io.foreshard.core.mobility.AnswerTally;
-
 import io.foreshard.core.Region;
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Run;
 import io.foreshard.core.mobility.RunChange;
 import java.time.Instant;
@@ -25,7 +24,9 @@ public record RunObservation(
         Instant start,
         Instant lastAccess,
         long length,
-        @Nullable PreviousRun previousOrNull, double roundTripsPerAccess, AnswerTally answers) {
+        @Nullable PreviousRun previousOrNull,
+        double roundTripsPerAccess,
+        AnswerTally answers) {
 
     private static final int MAX_ROUND_TRIPS_PER_ACCESS = 1000;
 
@@ -44,11 +45,17 @@ public record RunObservation(
     }
 
     /** A run of which nothing is known to have come from a copy. */
-public RunObservation(Region region, Instant start, Instant lastAccess, long length, @Nullable PreviousRun previousOrNull, double roundTripsPerAccess) {
-this(region, start, lastAccess, length, previousOrNull, roundTripsPerAccess, AnswerTally.EMPTY);
-}
+    public RunObservation(
+            Region region,
+            Instant start,
+            Instant lastAccess,
+            long length,
+            @Nullable PreviousRun previousOrNull,
+            double roundTripsPerAccess) {
+        this(region, start, lastAccess, length, previousOrNull, roundTripsPerAccess, AnswerTally.EMPTY);
+    }
 
-/** A run of an item whose accesses take one round trip. */
+    /** A run of an item whose accesses take one round trip. */
     public RunObservation(
             Region region, Instant start, Instant lastAccess, long length, @Nullable PreviousRun previousOrNull) {
         this(region, start, lastAccess, length, previousOrNull, 1);
@@ -75,5 +82,9 @@ this(region, start, lastAccess, length, previousOrNull, roundTripsPerAccess, Ans
 
     public Optional<PreviousRun> previous() {
         return Optional.ofNullable(previousOrNull);
+    }
+
+    public RunObservation with(AnswerTally known) {
+        return new RunObservation(region, start, lastAccess, length, previousOrNull, roundTripsPerAccess, known);
     }
 }

@@ -1,7 +1,6 @@
 package io.foreshard.core.placement.prices;
 
 import java.util.Arrays;
-
 import java.util.function.IntPredicate;
 
 /**
@@ -28,18 +27,20 @@ public record AccessCosts(double[][] accesses, double move, long moveMillis, dou
     }
 
     /** Returns the same prices, except that the accesses from some regions cost nothing. */
-public AccessCosts freeFrom(IntPredicate isFree) {
-double[][] prices = accesses;
-for (int from = 0; from < regions(); from++) {
-if (isFree.test(from)) {
-prices = Arrays.stream(prices).map(double[]::clone).toArray(double[][]::new);
-for (double[] atHome : prices) { atHome[from] = 0; }
-}
-}
-return prices == accesses ? this : new AccessCosts(prices, move, moveMillis, unitMillis);
-}
+    public AccessCosts freeFrom(IntPredicate isFree) {
+        double[][] prices = accesses;
+        for (int from = 0; from < regions(); from++) {
+            if (isFree.test(from)) {
+                prices = Arrays.stream(prices).map(double[]::clone).toArray(double[][]::new);
+                for (double[] atHome : prices) {
+                    atHome[from] = 0;
+                }
+            }
+        }
+        return prices == accesses ? this : new AccessCosts(prices, move, moveMillis, unitMillis);
+    }
 
-public int regions() {
+    public int regions() {
         return accesses.length;
     }
 }

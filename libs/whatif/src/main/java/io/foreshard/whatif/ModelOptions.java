@@ -1,0 +1,110 @@
+package io.foreshard.whatif;
+
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.Region;
+import io.foreshard.runtime.VisibleText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags that say what a replay assumes of moves and copies. The plain model, by which placement is compared, has instant moves and no cache. */
+final class ModelOptions {
+
+    /** From the access to the cutover, as measured; see docs/start/whatif.md. */
+    private static final String MEASURED_MOVE = "2s";
+
+    private static final List<Double> USUAL_PRICES = List.of(0.5, 3.0, 15.0);
+    private static final int MAX_PRICES = 8;
+
+    /** Each price is another replay, so a longer log gets them only on request. */
+    private static final int MAX_ACCESSES_FOR_USUAL_PRICES = 250_000;
+
+    @Option(
+            names = "--move-duration",
+            paramLabel = "DURATION",
+            description = "How long a move takes, for the planner and for every fixed rule alike (default: "
+                    + MEASURED_MOVE + ")")
+    private @Nullable String moveDuration;
+
+    @Option(
+            names = "--log-delay",
+            paramLabel = "DURATION",
+            description = "How long your log takes to reach Kafka, such as 10s or 1h (default: ${DEFAULT-VALUE})")
+    private String logDelay = "0s";
+
+    @Option(
+            names = "--data",
+            paramLabel = "KIND",
+            description =
+                    "keys, whose reads copies may answer, or tables, which have no copies (default: keys if the log names several items and has writes)")
+    private @Nullable String data;
+
+    @Option(
+            names = "--cache-time",
+            paramLabel = "DURATION",
+            description = "How long a plain cache keeps a copy (default: that of sidecar.cacheTimeToLive)")
+    private @Nullable String cacheTime;
+
+    @Option(
+            names = "--prices",
+            paramLabel = "C",
+            split = ",",
+            description =
+                    "Further prices of a move to replay (default: 0.5,3,15 without --cost, for up to 250,000 accesses)")
+    private List<Double> prices = List.of();
+
+    /** Refuses wrong flags before a long log is read. */
+    void check() {
+        Stream.of(moveDuration, logDelay, cacheTime).filter(Objects::nonNull).forEach(DurationText::parse);
+        if (data != null && !data.matches("(?i)keys|tables")) {
+            throw new IllegalArgumentException("--data " + VisibleText.of(data) + ": expected keys or tables");
+        }
+        if (prices.size() > MAX_PRICES || !prices.stream().allMatch(price -> price > 0 && price < 1e6)) {
+            throw new IllegalArgumentException(
+                    "--prices " + prices + ": expected at most " + MAX_PRICES + " numbers above 0 and below 1,000,000");
+        }
+    }
+
+    Assumptions assumptions(@Nullable Region home, boolean isPlain) {
+        Duration duration =
+                DurationText.parse(Objects.requireNonNullElse(moveDuration, isPlain ? "0s" : MEASURED_MOVE));
+        return new Assumptions(home, duration, DurationText.parse(logDelay), Assumptions.DEFAULT.forecastFamily());
+    }
+
+    /** A log with one name for all items may be that of a table group, and in one without writes every copy would last for ever. */
+    Caching caching(AccessLog log, Set<String> tableGroups, boolean isPlain) {
+        boolean areKeys = data != null
+                ? data.equalsIgnoreCase("keys")
+                : !isPlain
+                        && log.hasWrites()
+                        && log.accesses().stream()
+                                        .map(access -> access.item().itemId())
+                                        .distinct()
+                                        .limit(2)
+                                        .count()
+                                > 1;
+        if (!areKeys) {
+            return Caching.NONE;
+        }
+        SidecarSettings shipped = SettingRecords.defaults(SidecarSettings.class);
+        boolean wholeCustomers = data != null;
+        return new Caching(
+                item -> !tableGroups.contains(item.itemId())
+                        && (wholeCustomers || !item.itemId().equals(ItemId.WHOLE_CUSTOMER)),
+                cacheTime == null ? shipped.cacheTimeToLive() : DurationText.parse(cacheTime),
+                shipped.standingCopies());
+    }
+
+    List<Double> prices(AccessLog log, boolean hasGivenCost) {
+        return prices.isEmpty() && !hasGivenCost && log.accesses().size() <= MAX_ACCESSES_FOR_USUAL_PRICES
+                ? USUAL_PRICES
+                : prices;
+    }
+}

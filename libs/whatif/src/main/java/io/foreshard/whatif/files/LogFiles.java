@@ -1,0 +1,218 @@
+package io.foreshard.whatif.files;
+
+import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.logs.AccessMapping;
+import io.foreshard.logs.AddressDatabase;
+import io.foreshard.logs.CountryCodes;
+import io.foreshard.logs.RegionNames;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.schemas.AccessEvent;
+import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.codec.RejectionReason;
+import io.foreshard.whatif.files.Rows.Row;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.zip.ZipException;
+
+/**
+ * Reads the files of a replay. Those of one kind share a mapping, which is guessed from the first records of all of them, so a rotated file that has only
+ * health checks stops nothing. For one use by one thread.
+ */
+public final class LogFiles implements Closeable {
+
+    private static final int MAX_SAMPLE_PER_FILE = 1000;
+    private static final int MIN_SAMPLE_PER_FILE = 20;
+    private static final int SAMPLE = 4000;
+
+    private final ReadOptions options;
+    private final SkippedRows skipped;
+    private final AddressDatabase addresses;
+    private final List<Kind> kinds = new ArrayList<>();
+    private final CountryCodes countryCodes = new CountryCodes();
+
+    /** A pipe cannot be opened again. */
+    private final Map<LogFile, OpenLog> pipes = new HashMap<>();
+
+    /** Files with the same format and similar fields. */
+    private record Kind(
+            AccessLogConfiguration format,
+            long firstLine,
+            Set<String> names,
+            List<LogFile> files,
+            List<Map<String, String>> sample) {
+
+        boolean admits(LogFile file, AccessLogConfiguration itsFormat, Set<String> itsNames) {
+            LogFile first = files.get(0);
+            return format.equals(itsFormat)
+                    && (first.region() == null) == (file.region() == null)
+                    && (first.stem().equals(file.stem())
+                            || (names.isEmpty() == itsNames.isEmpty()
+                                    && (names.containsAll(itsNames) || itsNames.containsAll(names))));
+        }
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /** @param skipped gets the rows and the files that are left out */
+    public LogFiles(ReadOptions options, SkippedRows skipped) {
+        this.options = options;
+        this.skipped = skipped;
+        this.addresses = AddressDatabase.of(options.mapping());
+    }
+
+    /**
+     * Passes on each mapping, and then the accesses that it finds. A file counts once, however many links and patterns name it.
+     *
+     * @return which values were read as the codes of countries
+     * @throws IllegalArgumentException if a file that the user has named is no log, or its mapping cannot be completed
+     */
+    public CountryCodes read(
+            List<LogFile> files, Consumer<AccessLogConfiguration> onMapping, Consumer<AccessEvent> onAccess)
+            throws IOException {
+        int rows = Math.max(MIN_SAMPLE_PER_FILE, Math.min(MAX_SAMPLE_PER_FILE, SAMPLE / files.size()));
+        Set<LogFile> seen = new HashSet<>();
+        for (LogFile file : files) {
+            if (!Files.isRegularFile(file.path())
+                    || seen.add(new LogFile(file.path().toRealPath(), file.region()))) {
+                try {
+                    naming(file, () -> sample(file, rows));
+                } catch (IllegalArgumentException e) {
+                    leaveOut(List.of(file), e);
+                }
+            }
+        }
+        for (Kind kind : kinds) {
+            if (kind.sample().isEmpty()) {
+                readWithoutRecords(kind);
+            } else {
+                readKind(kind, onMapping, onAccess);
+            }
+        }
+        return countryCodes;
+    }
+
+    private void sample(LogFile file, int count) throws IOException {
+        OpenLog log = new OpenLog(file.path(), options.mapping(), count);
+        if (Files.isRegularFile(file.path())) {
+            log.close();
+        } else {
+            pipes.put(file, log);
+        }
+        List<Row> rows = log.firstRows();
+        if (rows.isEmpty()) {
+            return;
+        }
+        List<Map<String, String>> records = new ArrayList<>();
+        rows.stream().limit(count).forEach(row -> row.fields().ifDecodedOrElse(records::add, rejected -> {}));
+        Set<String> names = new LogSample(records).names();
+        Kind kind = kinds.stream()
+                .filter(known -> known.admits(file, log.format(), names))
+                .findFirst()
+                .orElse(null);
+        if (kind == null) {
+            kind = new Kind(log.format(), rows.get(0).line(), new HashSet<>(), new ArrayList<>(), new ArrayList<>());
+            kinds.add(kind);
+        }
+        kind.files().add(file);
+        kind.names().addAll(names);
+        if (kind.sample().size() < SAMPLE) {
+            kind.sample().addAll(records);
+        }
+    }
+
+    private void readWithoutRecords(Kind kind) throws IOException {
+        for (LogFile file : kind.files()) {
+            readRows(
+                    file,
+                    row -> row.fields()
+                            .ifDecodedOrElse(
+                                    late -> skipped.add(
+                                            file.path(),
+                                            row.line(),
+                                            new Decoded.Rejected<>(
+                                                    RejectionReason.UNKNOWN_ENCODING,
+                                                    "none of the file's first rows is a record")),
+                                    why -> skipped.add(file.path(), row.line(), why)));
+        }
+    }
+
+    private void readKind(Kind kind, Consumer<AccessLogConfiguration> onMapping, Consumer<AccessEvent> onAccess)
+            throws IOException {
+        LogFile first = kind.files().get(0);
+        MappingGuess guess = new MappingGuess(options, kind.format(), kind.sample(), first.region() == null, addresses);
+        AccessLogConfiguration completed;
+        try {
+            completed = guess.complete();
+        } catch (IllegalArgumentException e) {
+            String message =
+                    String.valueOf(e.getMessage()).lines().map(VisibleText::of).collect(Collectors.joining("\n"));
+            leaveOut(
+                    kind.files(),
+                    new IllegalArgumentException(first.path() + " line " + kind.firstLine() + ": " + message, e));
+            return;
+        }
+        onMapping.accept(completed);
+        RegionNames regions = guess.regionNames();
+        AccessMapping mapping = new AccessMapping(completed, regions);
+        for (LogFile file : kind.files()) {
+            readRows(
+                    file,
+                    row -> row.fields()
+                            .ifDecodedOrElse(
+                                    fields -> mapping.map(fields, file.region())
+                                            .ifPresentOrElse(
+                                                    access -> access.ifDecodedOrElse(
+                                                            onAccess, why -> skipped.add(file.path(), row.line(), why)),
+                                                    skipped::addExcluded),
+                                    why -> skipped.add(file.path(), row.line(), why)));
+        }
+        countryCodes.addAll(regions.countryCodes());
+    }
+
+    private void readRows(LogFile file, Consumer<Row> onRow) throws IOException {
+        OpenLog pipe = pipes.remove(file);
+        naming(file, () -> {
+            try (OpenLog log = pipe != null ? pipe : new OpenLog(file.path(), options.mapping(), 0)) {
+                log.readAll(onRow);
+            }
+        });
+    }
+
+    private void leaveOut(List<LogFile> files, IllegalArgumentException why) {
+        if (files.stream().anyMatch(LogFile::isNamed)) {
+            throw why;
+        }
+        skipped.addFiles(files.size(), String.valueOf(why.getMessage()));
+    }
+
+    /** Turns the faults of a file into messages that name it. */
+    private static void naming(LogFile file, Work work) throws IOException {
+        try {
+            work.run();
+        } catch (EOFException | ZipException e) {
+            throw new IllegalArgumentException(file.path() + " is a damaged gzip file: " + e.getMessage(), e);
+        } catch (FileNotFoundException e) {
+            throw new IllegalArgumentException("cannot read " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (OpenLog pipe : pipes.values()) {
+            pipe.close();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.foreshard.whatif.files;
+
+import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.logs.CsvFormat;
+import io.foreshard.logs.JsonFields;
+import io.foreshard.logs.LineFormat;
+import io.foreshard.schemas.codec.Decoded;
+import io.foreshard.schemas.codec.RejectionReason;
+import io.foreshard.whatif.files.Rows.Row;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A file whose format has been recognized, and whose first rows have been read. Not thread-safe. */
+final class OpenLog implements Closeable {
+
+    /** The kind of file is decided by so many lines. */
+    private static final int SAMPLE_LINES = 200;
+
+    private final Lines lines;
+    private final Opened opened;
+    private final List<Row> ahead = new ArrayList<>();
+
+    /** A file's reader, and the user's mapping with the format that the file turned out to have. */
+    private record Opened(Rows rows, AccessLogConfiguration mapping) {}
+
+    OpenLog(Path file, AccessLogConfiguration mapping, int sampleRows) throws IOException {
+        lines = Lines.open(
+                file,
+                line -> ahead.add(new Row(
+                        line,
+                        Decoded.rejected(RejectionReason.OVERSIZE, "the line has more than 16 million characters"))));
+        try {
+            opened = open(lines, mapping);
+            boolean more = true;
+            while (more && ahead.size() < sampleRows) {
+                more = opened.rows().readInto(ahead);
+            }
+        } catch (IOException | RuntimeException e) {
+            lines.close();
+            throw e;
+        }
+    }
+
+    AccessLogConfiguration format() {
+        return opened.mapping();
+    }
+
+    /** Returns the first rows, which {@link #readAll} still passes on. */
+    List<Row> firstRows() {
+        return List.copyOf(ahead);
+    }
+
+    void readAll(Consumer<Row> onRow) throws IOException {
+        do {
+            ahead.forEach(onRow);
+            ahead.clear();
+        } while (opened.rows().readInto(ahead) || !ahead.isEmpty());
+    }
+
+    @Override
+    public void close() throws IOException {
+        lines.close();
+    }
+
+    private static Opened open(Lines lines, AccessLogConfiguration mapping) throws IOException {
+        List<String> first = lines.peek(SAMPLE_LINES);
+        LineFormat given = LineFormat.of(mapping);
+        if (isJson(first)) {
+            return new Opened(new JsonRows(lines, given), mapping);
+        }
+        if (!(given instanceof CsvFormat) && matchesAny(given, first)) {
+            return new Opened(lineByLine(lines, given), mapping);
+        }
+        AccessLogConfiguration auto = mapping.with("format", "auto");
+        if (matchesAny(LineFormat.of(auto), first)) {
+            return new Opened(lineByLine(lines, LineFormat.of(auto)), auto);
+        }
+        AccessLogConfiguration logfmt = mapping.with("format", "logfmt");
+        if (!(given instanceof CsvFormat) && isLogfmt(LineFormat.of(logfmt), first)) {
+            return new Opened(lineByLine(lines, LineFormat.of(logfmt)), logfmt);
+        }
+        if (!(given instanceof CsvFormat) && TableLayout.isBareCloudFront(first)) {
+            AccessLogConfiguration cloudFront = describe(new TableLayout('\t', CsvFormat.CLOUDFRONT, 0), mapping);
+            return new Opened(new CsvRows(lines, (CsvFormat) LineFormat.of(cloudFront)), cloudFront);
+        }
+        Optional<TableLayout> layout = first.isEmpty() ? Optional.empty() : TableLayout.of(first);
+        if (given instanceof CsvFormat table
+                && layout.filter(found -> !found.columns().isEmpty()).isEmpty()) {
+            lines.skip(layout.map(TableLayout::linesAbove).orElse(0));
+            return new Opened(new CsvRows(lines, table), mapping);
+        }
+        if (layout.isEmpty()) {
+            return new Opened(lineByLine(lines, given), mapping);
+        }
+        lines.skip(layout.get().linesAbove());
+        AccessLogConfiguration described = describe(layout.get(), mapping);
+        return new Opened(new CsvRows(lines, (CsvFormat) LineFormat.of(described)), described);
+    }
+
+    /** JSON begins with an object or an array of them, or else most of its lines are objects. */
+    private static boolean isJson(List<String> lines) {
+        List<String> filled = lines.stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.startsWith("//"))
+                .toList();
+        String start = filled.isEmpty() ? "" : filled.get(0).strip();
+        return start.startsWith("{")
+                || (start.startsWith("[")
+                        && start.substring(1)
+                                .strip()
+                                .replaceFirst("^[{\\]].*", "")
+                                .isEmpty())
+                || filled.stream().filter(JsonFields::isObject).count() * 2 > filled.size();
+    }
+
+    /** A table may have such pairs in a cell, but then a separator comes before them. */
+    private static boolean isLogfmt(LineFormat logfmt, List<String> lines) {
+        long matching = lines.stream()
+                .filter(line ->
+                        line.matches("[^,;|\t=]*=.*") && logfmt.fields(line).isPresent())
+                .count();
+        return matching * 4 > lines.stream().filter(line -> !line.isBlank()).count();
+    }
+
+    private static boolean matchesAny(LineFormat format, List<String> lines) {
+        return lines.stream().anyMatch(line -> format.fields(line).isPresent());
+    }
+
+    private static Rows lineByLine(Lines lines, LineFormat format) {
+        return rows -> {
+            String line = lines.next();
+            if (line != null && !line.isBlank()) {
+                format.records(line.strip()).forEach(fields -> rows.add(new Row(lines.number(), fields)));
+            }
+            return line != null;
+        };
+    }
+
+    /** Returns the mapping with the format of a table, so that it is complete for the analyzer, which never sees a header. */
+    private static AccessLogConfiguration describe(TableLayout layout, AccessLogConfiguration mapping) {
+        List<String> standard = CsvFormat.CLOUDFRONT;
+        AccessLogConfiguration table = mapping.with("envelope", null).with("separator", ",");
+        if (layout.separator() != '\t') {
+            return table.with("format", "csv")
+                    .with("separator", String.valueOf(layout.separator()))
+                    .with("columns", layout.columns());
+        }
+        return layout.columns()
+                                .equals(standard.subList(
+                                        0,
+                                        Math.min(
+                                                standard.size(),
+                                                layout.columns().size())))
+                        && !layout.columns().isEmpty()
+                ? table.with("format", "cloudfront").with("columns", List.of())
+                : table.with("format", "tsv").with("columns", layout.columns());
+    }
+}
