@@ -1,8 +1,6 @@
 package io.foreshard.sidecar;
 
-import java.util.concurrent.Future;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import io.foreshard.schemas.LedgerEntry;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
@@ -14,6 +12,7 @@ import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
+import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -34,6 +33,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -55,7 +55,8 @@ final class Messaging {
     private final Supervisor supervisor;
     private final SchemaDirectory schemas;
     private final ReliableProducer producer;
-    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class); private final RecordCodec<LedgerEntry> ledgerCodec = RecordCodec.of(LedgerEntry.class);
+    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
+    private final RecordCodec<LedgerEntry> ledgerCodec = RecordCodec.of(LedgerEntry.class);
 
     /** Connects to nothing yet. */
     Messaging(
@@ -117,9 +118,12 @@ final class Messaging {
     }
 
     /** Writes an entry of the ledger that belongs to no customer. */
-Future<?> book(LedgerEntry entry) { return producer.send(new ProducerRecord<>(name(Topic.PLACEMENT_LEDGER), entry.getRegion().getBytes(UTF_8), ledgerCodec.encode(entry))); }
+    Future<?> book(LedgerEntry entry) {
+        return producer.send(new ProducerRecord<>(
+                name(Topic.PLACEMENT_LEDGER), entry.getRegion().getBytes(UTF_8), ledgerCodec.encode(entry)));
+    }
 
-/** Applies the change logs of all partitions to the targets, in the background. */
+    /** Applies the change logs of all partitions to the targets, in the background. */
     void followChanges(ChangeFollower.Targets targets) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);

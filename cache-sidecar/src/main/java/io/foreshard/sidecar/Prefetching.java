@@ -1,7 +1,5 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.sidecar.prefetch.CopyTraffic;
-
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.core.ItemId;
@@ -26,6 +24,7 @@ import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.policy.RegionPolicies;
+import io.foreshard.sidecar.prefetch.CopyTraffic;
 import io.foreshard.sidecar.prefetch.HintIntake;
 import io.foreshard.sidecar.prefetch.PrefetchHomes;
 import io.foreshard.sidecar.prefetch.Prefetcher;
@@ -62,7 +61,8 @@ final class Prefetching {
     private final DataPlane plane;
     private final PrefetchHomes homes;
     private final SharedRequestPrefetch onRequest;
-    private final SidecarMetrics metrics; private final CopyTraffic traffic;
+    private final SidecarMetrics metrics;
+    private final CopyTraffic traffic;
     private final InstantSource clock;
 
     Prefetching(
@@ -81,7 +81,8 @@ final class Prefetching {
         this.keyRules = new KeyRules(settings.keyRules());
         this.plane = plane;
         this.metrics = metrics;
-        this.clock = clock; this.traffic = new CopyTraffic(region, configuration.timeScale(), clock);
+        this.clock = clock;
+        this.traffic = new CopyTraffic(region, configuration.timeScale(), clock);
         Topology topology = configuration.toTopology();
         this.homes = new PrefetchHomes(topology, map, plane.homes(), shadows, this::allows);
         // A prefetched copy is held for as long as the shortest of those that came with it.
@@ -110,7 +111,9 @@ final class Prefetching {
         RunRegions runs = new RunRegions(region);
         Prefetcher prefetcher =
                 resources.add(new Prefetcher(intake, onRequest, runs, homes, plane.reads(), metrics.registry(), clock));
-        supervisor.start(prefetcher.task()); traffic.count(prefetcher::fetchedBytes); supervisor.start(traffic.task(messaging::book));
+        supervisor.start(prefetcher.task());
+        traffic.count(prefetcher::fetchedBytes);
+        supervisor.start(traffic.task(messaging::book));
         metrics.listen(prefetcher::accessed);
         plane.reads().listen(prefetcher);
         plane.local().onUnusedPrefetch(prefetcher::dropped);
@@ -128,7 +131,8 @@ final class Prefetching {
         StandingIndex index = cache.keepStanding(settings.standingCopies(), this::allows);
         CacheKeeper keeper = messaging.cacheKeeper(index, nearby);
         Refresher refresher = new Refresher(index, cache, homes, onRequest, metrics.registry(), clock);
-        traffic.count(refresher::fetchedBytes); return Task.every(keeperName(), KEEPER_PAUSE, () -> keep(keeper, refresher))
+        traffic.count(refresher::fetchedBytes);
+        return Task.every(keeperName(), KEEPER_PAUSE, () -> keep(keeper, refresher))
                 .when(() -> cache.isUp() && policies.areKnown() && watermarks.clocksAgree())
                 .otherwise(() -> {
                     keeper.close();

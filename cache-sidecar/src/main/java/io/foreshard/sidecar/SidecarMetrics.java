@@ -1,12 +1,11 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.sidecar.items.Served;
-
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.Written;
 import io.foreshard.sidecar.log.AccessLog;
@@ -90,10 +89,13 @@ final class SidecarMetrics implements RequestLog {
     }
 
     @Override
-    public void read(Served served, long nanos) { ItemCopy copy = served.copy(); Tier tier = served.tier();
+    public void read(Served served, long nanos) {
+        ItemCopy copy = served.copy();
+        Tier tier = served.tier();
         counter(reads, tier).increment();
         accesses.accept(copy, tier);
-        note(new AccessLog.Access(copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis(), served.header()));
+        note(new AccessLog.Access(
+                copy.key(), false, tier, copy.size(), nanos / 1000, copy.endMillis(), served.header()));
     }
 
     @Override

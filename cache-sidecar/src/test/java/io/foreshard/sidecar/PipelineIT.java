@@ -146,31 +146,40 @@ class PipelineIT {
     }
 
     @Test
-void a_plain_write_beside_a_script_is_done_although_the_key_changes_all_the_time() throws Exception {
-try (ModelSidecar far = new ModelSidecar(List.of(OTHER), Map.of(), 200);
-ModelSidecar near = far.with(Map.of());
-RawConnection client = new RawConnection(far.port());
-RawConnection rival = new RawConnection(near.port())) {
-List<List<String>> commands = List.of(List.of("INCR", "c:k"), List.of("EVAL", "return redis.call('exists', KEYS[1])", "1", "c:k"));
-FutureTask<List<String>> replies = new FutureTask<>(() -> pipeline(client, commands));
-new Thread(replies).start();
-while (!replies.isDone()) { rival.call("INCR", "c:k"); }
+    void a_plain_write_beside_a_script_is_done_although_the_key_changes_all_the_time() throws Exception {
+        try (ModelSidecar far = new ModelSidecar(List.of(OTHER), Map.of(), 200);
+                ModelSidecar near = far.with(Map.of());
+                RawConnection client = new RawConnection(far.port());
+                RawConnection rival = new RawConnection(near.port())) {
+            List<List<String>> commands = List.of(
+                    List.of("INCR", "c:k"), List.of("EVAL", "return redis.call('exists', KEYS[1])", "1", "c:k"));
+            FutureTask<List<String>> replies = new FutureTask<>(() -> pipeline(client, commands));
+            new Thread(replies).start();
+            while (!replies.isDone()) {
+                rival.call("INCR", "c:k");
+            }
 
-assertTrue(replies.get().stream().allMatch(reply -> reply.startsWith(":")), replies.get().toString());
-}
-}
+            assertTrue(
+                    replies.get().stream().allMatch(reply -> reply.startsWith(":")),
+                    replies.get().toString());
+        }
+    }
 
-@Test
-void the_text_of_a_scripts_own_error_cancels_no_write() throws IOException {
-try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of(), 50);
-RawConnection client = new RawConnection(sidecar.port())) {
-List<String> replies = pipeline(client, List.of(List.of("EVAL", "return {err = 'UNKNOWN user'}", "1", "c:k"), List.of("MSET", "c:k", "1", "c:other", "2")));
+    @Test
+    void the_text_of_a_scripts_own_error_cancels_no_write() throws IOException {
+        try (ModelSidecar sidecar = new ModelSidecar(List.of(OTHER), Map.of(), 50);
+                RawConnection client = new RawConnection(sidecar.port())) {
+            List<String> replies = pipeline(
+                    client,
+                    List.of(
+                            List.of("EVAL", "return {err = 'UNKNOWN user'}", "1", "c:k"),
+                            List.of("MSET", "c:k", "1", "c:other", "2")));
 
-assertEquals(List.of("-UNKNOWN user\r\n", "+OK\r\n"), replies);
-}
-}
+            assertEquals(List.of("-UNKNOWN user\r\n", "+OK\r\n"), replies);
+        }
+    }
 
-@Test
+    @Test
     void a_key_may_be_named_twice_in_one_command() throws IOException {
         try (ModelSidecar sidecar = new ModelSidecar(List.of(HOME));
                 RawConnection client = new RawConnection(sidecar.port())) {

@@ -1,21 +1,19 @@
 package io.foreshard.sidecar;
 
-import io.foreshard.core.access.Stamp;
-
-import io.foreshard.sidecar.items.Key;
-
 import static io.foreshard.sidecar.SidecarWorld.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Tier;
 import java.io.IOException;
@@ -249,14 +247,18 @@ class StandingCopiesIT {
         assertFalse(names.contains("gus") || names.contains("session"), names);
     }
 
-/** The sidecar learns of the others as it does from the change logs, and then no longer knows which version of this item it has seen. */
-@Test
-void a_copy_survives_two_million_other_items() throws Exception {
-use("hanna:cart", "kept");
-Thread.sleep(BEYOND_BOUND_MILLIS);
-for (int i = 0; i < 2_000_000; i++) { us.plane().local().written(Key.of(new ItemId("other" + i, "cart")), new Stamp(1, 1), System.currentTimeMillis()); }
-Thread.sleep(BEYOND_BOUND_MILLIS);
+    /** The sidecar learns of the others as it does from the change logs, and then no longer knows which version of this item it has seen. */
+    @Test
+    void a_copy_survives_two_million_other_items() throws Exception {
+        use("hanna:cart", "kept");
+        Thread.sleep(BEYOND_BOUND_MILLIS);
+        for (int i = 0; i < 2_000_000; i++) {
+            us.plane()
+                    .local()
+                    .written(Key.of(new ItemId("other" + i, "cart")), new Stamp(1, 1), System.currentTimeMillis());
+        }
+        Thread.sleep(BEYOND_BOUND_MILLIS);
 
-assertReadWithoutWaiting("kept", "hanna:cart");
-}
+        assertReadWithoutWaiting("kept", "hanna:cart");
+    }
 }

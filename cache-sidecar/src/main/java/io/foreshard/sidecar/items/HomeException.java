@@ -38,7 +38,9 @@ public final class HomeException extends RuntimeException {
     }
 
     /** Returns whether its write, or one before it, may still take effect. */
-    public boolean blocksLaterWrites() { return reason == Routing.Reason.UNKNOWN || String.valueOf(getMessage()).endsWith(BEHIND_UNKNOWN); }
+    public boolean blocksLaterWrites() {
+        return reason == Routing.Reason.UNKNOWN || String.valueOf(getMessage()).endsWith(BEHIND_UNKNOWN);
+    }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */
     public static HomeException refused(String why) {

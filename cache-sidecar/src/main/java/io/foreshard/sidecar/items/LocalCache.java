@@ -158,10 +158,16 @@ public final class LocalCache {
     }
 
     /** Records a request for a prefetched copy, which is kept like any other from now on. Returns whether it was the first. */
-boolean markRequested(Key key, long untilMillis) {
-ItemCopy held = get(key);
-return held != null && held.isAwaited() && copies.asMap().replace(key, held, held.with(Math.max(untilMillis, held.keptUntilMillis()), ItemCopy.Origin.FORESEEN));
-}
+    boolean markRequested(Key key, long untilMillis) {
+        ItemCopy held = get(key);
+        return held != null
+                && held.isAwaited()
+                && copies.asMap()
+                        .replace(
+                                key,
+                                held,
+                                held.with(Math.max(untilMillis, held.keptUntilMillis()), ItemCopy.Origin.FORESEEN));
+    }
 
     /** Keeps a copy at least until then. */
     void keep(Key key, long untilMillis) {

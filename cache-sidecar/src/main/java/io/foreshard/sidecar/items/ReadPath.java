@@ -1,10 +1,9 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.schemas.codec.CopyHeader;
-
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
+import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
@@ -300,7 +299,8 @@ public final class ReadPath {
                 return;
             }
             if (running.isPrefetch() && !lookup.isPrefetch() && served.tier() == Tier.REMOTE_HOME) {
-                boolean unusedToo = markRequested(lookup.key); listener.joined(lookup.key);
+                boolean unusedToo = markRequested(lookup.key);
+                listener.joined(lookup.key);
             }
             answer(lookup, served.copy(), served.tier());
         });
@@ -345,16 +345,22 @@ public final class ReadPath {
         if (!lookup.isPrefetch() && !tier.isCache() && lookup.found.isKnown()) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), true);
         }
-        lookup.complete(new Served(copy, tier, lookup.isPrefetch() ? CopyHeader.NONE : headerOf(lookup, copy, tier))); }
+        lookup.complete(new Served(copy, tier, lookup.isPrefetch() ? CopyHeader.NONE : headerOf(lookup, copy, tier)));
+    }
 
-/** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
-private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
-if (!tier.isCache()) { return lookup.found.isKnown() && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE; }
-boolean isFirst = tier == Tier.REGIONAL_CACHE ? lookup.isStanding : copy.isAwaited() && markRequested(lookup.key);
-return isFirst ? CopyHeader.SPARED : CopyHeader.NONE;
-}
+    /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
+    private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
+        if (!tier.isCache()) {
+            return lookup.found.isKnown() && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE;
+        }
+        boolean isFirst =
+                tier == Tier.REGIONAL_CACHE ? lookup.isStanding : copy.isAwaited() && markRequested(lookup.key);
+        return isFirst ? CopyHeader.SPARED : CopyHeader.NONE;
+    }
 
-private boolean markRequested(Key key) { return local.markRequested(key, retainedUntilMillis(clock.millis())); }
+    private boolean markRequested(Key key) {
+        return local.markRequested(key, retainedUntilMillis(clock.millis()));
+    }
 
     /** A client that reads from caches has written an item, and will probably read it too. */
     public void wrote(Written written) {
@@ -368,7 +374,7 @@ private boolean markRequested(Key key) { return local.markRequested(key, retaine
     }
 
     /** The first request for a prefetched copy has come, which begins a standing copy. */
-public void requested(Key key) {
+    public void requested(Key key) {
         ItemCopy copy = local.get(key);
         if (copy != null) {
             noteUse(key, copy.home(), copy.endMillis(), true);

@@ -42,8 +42,10 @@ public interface RegionalCache extends AutoCloseable {
     /** Notes a use, after the fills and invalidations that were made before. */
     default void used(Use use) {}
 
-/** Returns whether this item would get a standing copy while its home is elsewhere. */
-default boolean wouldKeep(ItemCopy copy) { return false; }
+    /** Returns whether this item would get a standing copy while its home is elsewhere. */
+    default boolean wouldKeep(ItemCopy copy) {
+        return false;
+    }
 
     /**
      * Reads a key again whose copy this process cannot vouch for, or whose time to live has passed. The copy then bears the latest time at which the region

@@ -1,7 +1,5 @@
 package io.foreshard.sidecar.items;
 
-import java.util.concurrent.Executor;
-
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.runtime.DaemonThreads;
@@ -18,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -103,18 +102,25 @@ public final class Updates implements AutoCloseable {
      * @param hasScripts whether they need the threads for scripts, for which plain commands never wait
      * @return their results, or none if nothing was done; fails if that is unknown
      */
-    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(Key key, List<Function<Draft, Reply>> works, boolean hasScripts) {
-int needed = hasScripts ? works.size() : 0;
-if (!places.tryAcquire(needed)) { return CompletableFuture.completedFuture(List.of()); }
-Executor executor = hasScripts ? threads : Runnable::run;
+    public CompletableFuture<List<CompletableFuture<Done>>> tryOnce(
+            Key key, List<Function<Draft, Reply>> works, boolean hasScripts) {
+        int needed = hasScripts ? works.size() : 0;
+        if (!places.tryAcquire(needed)) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        Executor executor = hasScripts ? threads : Runnable::run;
         List<Pending> round = pending(works);
         List<CompletableFuture<Done>> results =
                 round.stream().map(Pending::result).toList();
         return reads.read(List.of(key), true)
                 .get(0)
-                .thenComposeAsync(read -> read.copy().size() > MAX_PLAIN_BYTES
-                        ? CompletableFuture.completedFuture(null)
-                        : run(round, read), executor).handle((ended, failure) -> { places.release(needed);
+                .thenComposeAsync(
+                        read -> read.copy().size() > MAX_PLAIN_BYTES
+                                ? CompletableFuture.completedFuture(null)
+                                : run(round, read),
+                        executor)
+                .handle((ended, failure) -> {
+                    places.release(needed);
                     if (failure != null
                             && !(failure.getCause() instanceof HomeException refused
                                     && refused.reason() != Routing.Reason.UNKNOWN)) {

@@ -1,7 +1,5 @@
 package io.foreshard.sidecar.log;
 
-import io.foreshard.schemas.codec.CopyHeader;
-
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
@@ -10,6 +8,7 @@ import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
+import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.TimeToLiveHeader;
@@ -49,7 +48,10 @@ public final class AccessLog implements AutoCloseable {
      */
     public record Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis, CopyHeader copy) {
 
-public Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis) { this(key, write, tier, bytes, micros, endMillis, CopyHeader.NONE); } }
+        public Access(Key key, boolean write, Tier tier, long bytes, long micros, long endMillis) {
+            this(key, write, tier, bytes, micros, endMillis, CopyHeader.NONE);
+        }
+    }
 
     private record Entry(Access access, long atMillis) {
 
@@ -152,7 +154,8 @@ public Access(Key key, boolean write, Tier tier, long bytes, long micros, long e
             ItemId item = entry.access().key().item();
             byte[] value = codec.encode(event(entry, item));
             var record = new ProducerRecord<>(topic, RecordKeys.ofCustomer(item.customerId()), value);
-            TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis()); entry.access().copy().write(record.headers());
+            TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis());
+            entry.access().copy().write(record.headers());
             try {
                 var unused =
                         producer.send(record, (metadata, failure) -> (failure == null ? sent : dropped).increment());

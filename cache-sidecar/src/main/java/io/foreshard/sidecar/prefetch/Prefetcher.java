@@ -108,9 +108,11 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 .failureMeans("the planner's hints are not followed at present");
     }
 
-    public long fetchedBytes() { return (long) metrics.fetchedBytes.count(); }
+    public long fetchedBytes() {
+        return (long) metrics.fetchedBytes.count();
+    }
 
-private void tickOnOwnThread() throws InterruptedException {
+    private void tickOnOwnThread() throws InterruptedException {
         try {
             own.submit(this::tick).get();
         } catch (ExecutionException e) {
@@ -224,11 +226,14 @@ private void tickOnOwnThread() throws InterruptedException {
                 try {
                     List<String> names = homes.itemsOf(used.customerId(), home, RequestPrefetch.LISTED_ITEMS);
                     onOwnThread(() -> consider(onRequest.listed(used, names), clock.millis()));
-                } catch (StoreException e) { onRequest.cancelListing(used, home);
+                } catch (StoreException e) {
+                    onRequest.cancelListing(used, home);
                     LOG.debug("partition '{}' did not list a customer's items: {}", home, e.getMessage());
                 }
             });
-        } catch (RejectedExecutionException e) { onRequest.cancelListing(used, home); metrics.dropped.increment();
+        } catch (RejectedExecutionException e) {
+            onRequest.cancelListing(used, home);
+            metrics.dropped.increment();
         }
     }
 
@@ -299,7 +304,7 @@ private void tickOnOwnThread() throws InterruptedException {
     }
 
     private void requested(Key key) {
-        reads.requested(key); 
+        reads.requested(key);
         if (ledger.access(key)) {
             lookAhead(List.of(key));
             if (runs.begins(key)) {

@@ -34,7 +34,8 @@ public final class Refresher {
     private final SharedRequestPrefetch budget;
     private final InstantSource clock;
     private final Counter refreshes;
-    private final Counter refreshedBytes; private final Counter failures;
+    private final Counter refreshedBytes;
+    private final Counter failures;
     private final Map<Key, CompletableFuture<Optional<Settled>>> underWay = new HashMap<>();
     private volatile long bytes;
     private volatile long copies;
@@ -54,7 +55,10 @@ public final class Refresher {
         this.refreshes = Counter.builder("foreshard.standing.refreshes")
                 .description("Standing copies that were fetched again after a change")
                 .register(registry);
-        this.failures = Counter.builder("foreshard.standing.refresh.failures").description("Refreshes that the home or the region's Redis did not answer").register(registry); this.refreshedBytes = Counter.builder("foreshard.standing.refreshed.bytes")
+        this.failures = Counter.builder("foreshard.standing.refresh.failures")
+                .description("Refreshes that the home or the region's Redis did not answer")
+                .register(registry);
+        this.refreshedBytes = Counter.builder("foreshard.standing.refreshed.bytes")
                 .description("Bytes of values that refreshes have fetched from other regions")
                 .register(registry);
         Gauge.builder("foreshard.standing.items", () -> copies)
@@ -75,7 +79,10 @@ public final class Refresher {
             }
             return done;
         });
-        if (!settled.isEmpty()) { failures.increment((double) settled.stream().filter(one -> one.outcome() == Outcome.FAILED).count());
+        if (!settled.isEmpty()) {
+            failures.increment((double) settled.stream()
+                    .filter(one -> one.outcome() == Outcome.FAILED)
+                    .count());
             index.settle(settled);
         }
         StandingIndex.Page page = index.take(MAX_UNDER_WAY - underWay.size());
@@ -84,9 +91,11 @@ public final class Refresher {
         page.due().forEach(due -> underWay.computeIfAbsent(due.key(), key -> refresh(due)));
     }
 
-    public long fetchedBytes() { return (long) refreshedBytes.count(); }
+    public long fetchedBytes() {
+        return (long) refreshedBytes.count();
+    }
 
-/** Another sidecar is the keeper. What was under way stays due. */
+    /** Another sidecar is the keeper. What was under way stays due. */
     public void rest() {
         underWay.clear();
         bytes = 0;

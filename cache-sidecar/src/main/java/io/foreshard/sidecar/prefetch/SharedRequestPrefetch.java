@@ -58,5 +58,7 @@ public final class SharedRequestPrefetch {
         prefetch.charge(home, moreBytes);
     }
 
-synchronized void cancelListing(ItemId item, PartitionId home) { prefetch.cancelListing(item, home); }
+    synchronized void cancelListing(ItemId item, PartitionId home) {
+        prefetch.cancelListing(item, home);
+    }
 }

@@ -147,12 +147,12 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-public boolean wouldKeep(ItemCopy copy) {
-StandingIndex index = standing;
-return index != null && index.rule().fits(copy.size()) && index.wants(copy.key());
-}
+    public boolean wouldKeep(ItemCopy copy) {
+        StandingIndex index = standing;
+        return index != null && index.rule().fits(copy.size()) && index.wants(copy.key());
+    }
 
-/** The caller is the event loop that has found the copy. */
+    /** The caller is the event loop that has found the copy. */
     @Override
     public void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
         StandingIndex index = standing;
@@ -167,7 +167,11 @@ return index != null && index.rule().fits(copy.size()) && index.wants(copy.key()
         Found withoutCopy = new Found(null, found.token());
         var unused = own.connection()
                 .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
-                .thenApply(reply -> entries.decode(key, reply.get(0))).exceptionally(failure -> { metrics.failures.increment(); return withoutCopy; })
+                .thenApply(reply -> entries.decode(key, reply.get(0)))
+                .exceptionally(failure -> {
+                    metrics.failures.increment();
+                    return withoutCopy;
+                })
                 .thenAccept(then);
     }
 

@@ -35,7 +35,7 @@ public sealed interface Reply {
      *
      * @param isInDoubt whether its write, or one before it, may still take effect
      */
-record Failure(String text, boolean isInDoubt) implements Reply {
+    record Failure(String text, boolean isInDoubt) implements Reply {
 
         /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
         public static final String UNSUPPORTED = "UNSUPPORTED ";
@@ -46,9 +46,11 @@ record Failure(String text, boolean isInDoubt) implements Reply {
         public static final String UNKNOWN_COMMAND = "ERR unknown command ";
         public static final String UNKNOWN_SUBCOMMAND = "ERR unknown subcommand ";
 
-        public Failure(String text) { this(text, false); }
+        public Failure(String text) {
+            this(text, false);
+        }
 
-/** Whether the sidecar refuses what Redis would do, in its own words. */
+        /** Whether the sidecar refuses what Redis would do, in its own words. */
         public boolean isRefusal() {
             return text.startsWith(UNSUPPORTED) || text.equals(NO_SCRIPTS);
         }

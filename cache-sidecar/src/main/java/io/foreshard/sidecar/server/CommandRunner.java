@@ -103,8 +103,9 @@ public final class CommandRunner {
                 .<Function<Draft, Reply>>map(slot -> slot.plan::runOn)
                 .toList();
         boolean hasScripts = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Update);
-boolean hasPlainWrites = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Write);
-return (hasPlainWrites ? updates.tryOnce(key, works, hasScripts)
+        boolean hasPlainWrites = run.stream().anyMatch(slot -> slot.plan instanceof Plan.Write);
+        return (hasPlainWrites
+                        ? updates.tryOnce(key, works, hasScripts)
                         : CompletableFuture.completedFuture(updates.updateAll(key, works)))
                 .thenCompose(results -> {
                     List<CompletableFuture<Reply>> replies = IntStream.range(0, results.size())

@@ -174,7 +174,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 || services.slowLog().isSlow(0)) {
             return false;
         }
-        ItemCopy copy = services.reads().cached(read.keys().get(0), nowMillis); if (copy == null || copy.isAwaited()) {
+        ItemCopy copy = services.reads().cached(read.keys().get(0), nowMillis);
+        if (copy == null || copy.isAwaited()) {
             return false;
         }
         Reply reply = read.answer().of(List.of(copy), nowMillis);
@@ -253,7 +254,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                                         null);
                             }
                         },
-                        channel.eventLoop()).exceptionally(failure -> { channel.pipeline().fireExceptionCaught(failure); return null; }); }
+                        channel.eventLoop())
+                .exceptionally(failure -> {
+                    channel.pipeline().fireExceptionCaught(failure);
+                    return null;
+                });
+    }
 
     private void complete(Slot slot, Reply reply, @Nullable Served hit) {
         slot.reply = reply;

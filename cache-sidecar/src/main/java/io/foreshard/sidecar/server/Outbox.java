@@ -1,7 +1,6 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.schemas.codec.CopyHeader;
-
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.command.SlowLog;

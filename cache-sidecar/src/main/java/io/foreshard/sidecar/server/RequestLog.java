@@ -1,9 +1,8 @@
 package io.foreshard.sidecar.server;
 
-import io.foreshard.sidecar.items.Served;
-
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.Written;
 

@@ -2,7 +2,6 @@ package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Session;
-import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.resp.Reply;

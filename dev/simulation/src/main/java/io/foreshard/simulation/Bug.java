@@ -34,8 +34,8 @@ enum Bug {
     OPERATION_IDS_TAKEN_FOR_KNOWN,
     /** A fill goes into the cache whatever happened since it was asked for. */
     CACHE_FILL_WITHOUT_TOKEN,
-/** The same for a copy that is fetched again after a change. */
-REFRESH_WITHOUT_TOKEN,
+    /** The same for a copy that is fetched again after a change. */
+    REFRESH_WITHOUT_TOKEN,
     /** A customer without data is assigned to its next home before the present one knows. */
     NEXT_HOME_ASSIGNED_FIRST,
     /** Two regions that create a customer at the same time each reserve an epoch of their own. */

@@ -15,13 +15,15 @@ final class ChangeFollower extends Actor {
 
     private static final long MAX_POLL_MICROS = 250_000;
 
-    private final SidecarCache cache; private final ModelRefresher refresher;
+    private final SidecarCache cache;
+    private final ModelRefresher refresher;
     private final Map<ChangeFeed, Integer> offsets = new LinkedHashMap<>();
     private final Map<PartitionId, Watermark> watermarks = new HashMap<>();
 
     ChangeFollower(Cluster cluster, Node node, SidecarCache cache, ModelRefresher refresher) {
         super(cluster, node);
-        this.cache = cache; this.refresher = refresher;
+        this.cache = cache;
+        this.refresher = refresher;
         cluster.stores.forEach(store -> watermarks.put(store.id(), new Watermark()));
         gap();
         later();
@@ -55,7 +57,12 @@ final class ChangeFollower extends Actor {
     }
 
     private void accept(ChangeFeed feed, ChangeLogPage page) {
-        for (ChangeLogPage.Entry change : page.entries()) { cache.changed(change, nowMillis()); if (!cache.holds(change.item())) { refresher.dropped(change.item()); } }
+        for (ChangeLogPage.Entry change : page.entries()) {
+            cache.changed(change, nowMillis());
+            if (!cache.holds(change.item())) {
+                refresher.dropped(change.item());
+            }
+        }
         if (!page.full()) {
             watermark(feed.store.id()).advance(page.asOfMillis());
         }

@@ -149,7 +149,8 @@ final class Client extends Actor {
         thenNext();
     }
 
-    private void readBounded(ItemId item) { sidecar.refresher.used(item);
+    private void readBounded(ItemId item) {
+        sidecar.refresher.used(item);
         Optional<SidecarCache.Copy> copy = sidecar.cache.peek(item, nowMillis());
         if (copy.isEmpty()) {
             read(item);

@@ -41,8 +41,9 @@ final class Sidecar extends Actor {
             new Mutation.Put(new StringValue(Bytes.utf8("0")), new Expiry.After(1), Condition.IF_ABSENT, false);
 
     final SidecarCache cache = new SidecarCache(world);
-    final ModelRefresher refresher = new ModelRefresher(cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
-private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
+    final ModelRefresher refresher = new ModelRefresher(
+            cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
+    private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
     private final Map<ItemId, Home> believed = new HashMap<>();
     private long traces;
 
@@ -63,9 +64,11 @@ private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, 
 
     /** A strict read, which fills the cache. */
     void read(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp) {
-        fetch(item, then, givenUp, Bug.CACHE_FILL_WITHOUT_TOKEN); }
+        fetch(item, then, givenUp, Bug.CACHE_FILL_WITHOUT_TOKEN);
+    }
 
-private void fetch(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) { long token = cache.token(item);
+    private void fetch(ItemId item, BiConsumer<Stamp, ReadOutcome.Answered> then, Runnable givenUp, Bug uncheckedWith) {
+        long token = cache.token(item);
         run(new Operation<ReadOutcome>(item, givenUp) {
             @Override
             void serve(StoreServer store, long epoch, Consumer<ReadOutcome> answer) {

@@ -60,9 +60,9 @@ final class SidecarCache {
     }
 
     /** The home answered this to a read that began after the token was taken. */
-    void fill(ItemId item, Copy copy, long token, long nowMillis, Bug uncheckedWith) { floors.confirm(hash(item), copy.stamp(), nowMillis, token);
-        boolean admitted =
-                floors.admitsFill(hash(item), copy.stamp(), token) || world.has(uncheckedWith);
+    void fill(ItemId item, Copy copy, long token, long nowMillis, Bug uncheckedWith) {
+        floors.confirm(hash(item), copy.stamp(), nowMillis, token);
+        boolean admitted = floors.admitsFill(hash(item), copy.stamp(), token) || world.has(uncheckedWith);
         Copy held = copies.get(item);
         if (admitted && (held == null || copy.isNewerThan(held))) {
             neverBack(item, copy.stamp());
@@ -82,9 +82,11 @@ final class SidecarCache {
         highest.put(item, stamp);
     }
 
-    boolean holds(ItemId item) { return copies.containsKey(item); }
+    boolean holds(ItemId item) {
+        return copies.containsKey(item);
+    }
 
-/** This process wrote this state. */
+    /** This process wrote this state. */
     void wrote(ItemId item, Stamp stamp, long token, long nowMillis) {
         floors.confirm(hash(item), stamp, nowMillis, token);
         dropBelow(item, stamp);

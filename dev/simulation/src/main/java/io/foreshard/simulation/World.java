@@ -34,7 +34,10 @@ final class World {
     /** In another seventh, customers are often handed over while one of their items is frozen. */
     final boolean handsOverDuringFreeze;
 
-    /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
+    /** Sidecars refresh their copies, except in the search for a bug that has nothing to do with it. */
+final boolean refreshes;
+
+/** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
     final List<String> story = new ArrayList<>();
@@ -53,7 +56,7 @@ final class World {
         this.endsWithSetback = seed % 5 == 2 && bug.map(Setback.BUGS::contains).orElse(true);
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
-        this.dice = new Dice(seed);
+        this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true); this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);
         this.profile = Profile.draw(dice);

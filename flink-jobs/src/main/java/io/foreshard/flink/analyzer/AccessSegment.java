@@ -1,7 +1,6 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.mobility.AnswerCounts;
-
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -29,11 +28,13 @@ record AccessSegment(
      * @param timed how many accesses reported the latency of a request to the home
      * @param latencyMicros the sum of those latencies
      */
-record Answers(int timed, long latencyMicros, AnswerCounts counts) {
-static final Answers UNKNOWN = new Answers(0, 0, AnswerCounts.UNKNOWN);
+    record Answers(int timed, long latencyMicros, AnswerCounts counts) {
+        static final Answers UNKNOWN = new Answers(0, 0, AnswerCounts.UNKNOWN);
 
-/** Returns whether a home in their own region has answered any of them. */
-boolean byLocalHome() { return counts.near() > 0; }
+        /** Returns whether a home in their own region has answered any of them. */
+        boolean byLocalHome() {
+            return counts.near() > 0;
+        }
     }
 
     /** Accesses of which the log does not say how they were answered. */

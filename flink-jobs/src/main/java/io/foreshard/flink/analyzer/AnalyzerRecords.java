@@ -1,15 +1,10 @@
 package io.foreshard.flink.analyzer;
 
-import java.util.TreeMap;
-import io.foreshard.core.mobility.AnswerTally;
-
-import io.foreshard.schemas.ItemAnswers;
-import io.foreshard.schemas.RegionAnswers;
-
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.Run;
@@ -19,15 +14,18 @@ import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.Benefit;
+import io.foreshard.schemas.ItemAnswers;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ObservedDemand;
 import io.foreshard.schemas.PreviousRun;
 import io.foreshard.schemas.RegionAlarm;
+import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.RegionForecast;
 import io.foreshard.schemas.ScoreTrigger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +133,9 @@ final class AnalyzerRecords {
     }
 
     /** The id names the mark that the run has reached, so it is the same if the accesses are counted again in other batches. */
-    static AccessRun run(ItemContext context, RunChange change, String cause) { ItemId item = context.id(); Home home = context.home();
+    static AccessRun run(ItemContext context, RunChange change, String cause) {
+        ItemId item = context.id();
+        Home home = context.home();
         Run run = change.run();
         return new AccessRun(
                 id(item, "RUN", run.region().name() + "|" + cause + "|" + change.mark()),
@@ -149,16 +149,19 @@ final class AnalyzerRecords {
                 change.previous().map(AnalyzerRecords::previous).orElse(null),
                 home.partition().name(),
                 home.epoch(),
-                context.state().roundTripsPerAccess(), answers(context.tracked().answers));
+                context.state().roundTripsPerAccess(),
+                answers(context.tracked().answers));
     }
 
     private static ItemAnswers answers(AnswerTally tally) {
-List<RegionAnswers> rows = new ArrayList<>(tally.regions().size());
-new TreeMap<>(tally.regions()).forEach((region, row) -> rows.add(new RegionAnswers(region.name(), row.accesses(), row.uncached(), row.remote(), row.spared(), row.readsInRow())));
-return new ItemAnswers(tally.sinceMillis(), tally.lastNeedMillis(), tally.reported(), rows);
-}
+        List<RegionAnswers> rows = new ArrayList<>(tally.regions().size());
+        new TreeMap<>(tally.regions())
+                .forEach((region, row) -> rows.add(new RegionAnswers(
+                        region.name(), row.accesses(), row.uncached(), row.remote(), row.spared(), row.readsInRow())));
+        return new ItemAnswers(tally.sinceMillis(), tally.lastNeedMillis(), tally.reported(), rows);
+    }
 
-private static PreviousRun previous(Run run) {
+    private static PreviousRun previous(Run run) {
         return new PreviousRun(run.region().name(), run.startMillis(), run.lastMillis(), run.length());
     }
 

@@ -1,16 +1,15 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.mobility.AnswerCounts;
-import io.foreshard.schemas.codec.CopyHeader;
-import java.util.Objects;
-
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
+import io.foreshard.schemas.codec.CopyHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,17 +70,18 @@ final class ItemAccesses {
     }
 
     private static AnswerCounts countsOf(@Nullable ServedBy tier, boolean isRead, CopyHeader copy) {
-int kept = isRead && copy == CopyHeader.KEPT ? 1 : 0;
-int spared = copy == CopyHeader.SPARED ? 1 : 0;
-return switch (Objects.requireNonNullElse(tier, ServedBy.UNKNOWN)) {
-case LOCAL_HOME -> new AnswerCounts(0, 0, 1, 0, kept);
-case REMOTE_HOME -> new AnswerCounts(0, 0, 0, 1, kept);
-case LOCAL_CACHE, REGIONAL_CACHE, SHADOW -> isRead ? new AnswerCounts(1 - spared, spared, 0, 0, 0) : AnswerCounts.UNKNOWN;
-case UNKNOWN -> AnswerCounts.UNKNOWN;
-};
-}
+        int kept = isRead && copy == CopyHeader.KEPT ? 1 : 0;
+        int spared = copy == CopyHeader.SPARED ? 1 : 0;
+        return switch (Objects.requireNonNullElse(tier, ServedBy.UNKNOWN)) {
+            case LOCAL_HOME -> new AnswerCounts(0, 0, 1, 0, kept);
+            case REMOTE_HOME -> new AnswerCounts(0, 0, 0, 1, kept);
+            case LOCAL_CACHE, REGIONAL_CACHE, SHADOW ->
+                isRead ? new AnswerCounts(1 - spared, spared, 0, 0, 0) : AnswerCounts.UNKNOWN;
+            case UNKNOWN -> AnswerCounts.UNKNOWN;
+        };
+    }
 
-/** An answer from a copy says nothing about the way to the home. */
+    /** An answer from a copy says nothing about the way to the home. */
     private static boolean reachedHome(@Nullable ServedBy tier) {
         return tier != ServedBy.LOCAL_CACHE && tier != ServedBy.REGIONAL_CACHE && tier != ServedBy.SHADOW;
     }

@@ -169,7 +169,8 @@ final class ItemEvaluation {
         boolean remote = home.isPresent() && !home.get().equals(region);
         // A backlog's accesses may have gone to another home, and the score at the end of their window is enough.
         boolean recent = !isOld(segment, item.moment());
-        AccessSegment.Answers answers = segment.answers(); runs.answered(accesses, answers.counts(), remote);
+        AccessSegment.Answers answers = segment.answers();
+        runs.answered(accesses, answers.counts(), remote);
         if (remote && answers.byLocalHome()) {
             // The map is behind the sidecar. A new customer's first write often overtakes the entry of its home, and
             // must not look remote.

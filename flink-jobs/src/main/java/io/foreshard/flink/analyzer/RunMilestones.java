@@ -1,10 +1,7 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.mobility.Accesses;
-import io.foreshard.core.mobility.AnswerTally;
-import io.foreshard.schemas.AccessRun;
-
+import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.mobility.RunChange;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +10,18 @@ final class RunMilestones {
 
     private final ItemContext item;
     private @Nullable RunChange pending;
-    private long accessesBefore; private int publishedMilestone;
+    private long accessesBefore;
+    private int publishedMilestone;
 
     RunMilestones(ItemContext item) {
-        this.item = item; this.publishedMilestone = item.tracked().answers.milestone(); }
+        this.item = item;
+        this.publishedMilestone = item.tracked().answers.milestone();
+    }
 
-/** Notes what has answered some accesses, which the next record reports. */
-void answered(Accesses accesses, AnswerCounts counts, boolean isRemote) { item.tracked().answers = item.tracked().answers.plus(accesses, counts, isRemote); }
+    /** Notes what has answered some accesses, which the next record reports. */
+    void answered(Accesses accesses, AnswerCounts counts, boolean isRemote) {
+        item.tracked().answers = item.tracked().answers.plus(accesses, counts, isRemote);
+    }
 
     /** The item's current run began or passed a milestone. */
     void changed(RunChange change) {
@@ -33,10 +35,12 @@ void answered(Accesses accesses, AnswerCounts counts, boolean isRemote) { item.t
     }
 
     /** Publishes the last run, if it has changed or if the ledger would otherwise fall behind. */
-void publish() {
-int milestone = item.tracked().answers.milestone();
-if (pending == null && milestone > publishedMilestone) { item.state().runAt("answers" + milestone).ifPresent(this::changed); }
-publishedMilestone = milestone;
+    void publish() {
+        int milestone = item.tracked().answers.milestone();
+        if (pending == null && milestone > publishedMilestone) {
+            item.state().runAt("answers" + milestone).ifPresent(this::changed);
+        }
+        publishedMilestone = milestone;
         RunChange change = pending;
         if (change != null) {
             String cause = AnalyzerRecords.runCause(change.run(), accessesBefore);

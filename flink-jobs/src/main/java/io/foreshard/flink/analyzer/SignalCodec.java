@@ -1,7 +1,6 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.core.mobility.AnswerCounts;
-
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;

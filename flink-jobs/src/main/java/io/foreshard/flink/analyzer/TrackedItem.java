@@ -1,8 +1,7 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.AnswerCounts;
-
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.LastScore;
 import io.foreshard.core.window.UnlockedStreams;
@@ -22,8 +21,8 @@ final class TrackedItem {
 
     private static final int VERSION = 3;
 
-/** Of the releases 0.2 and 0.3. */
-private static final int WITHOUT_ANSWERS = 2;
+    /** Of the releases 0.2 and 0.3. */
+    private static final int WITHOUT_ANSWERS = 2;
 
     /** Of release 0.1, without accesses that wait. */
     private static final int WITHOUT_PENDING = 1;
@@ -36,7 +35,7 @@ private static final int WITHOUT_ANSWERS = 2;
     @Nullable
     LastScore published;
 
-AnswerTally answers = AnswerTally.EMPTY;
+    AnswerTally answers = AnswerTally.EMPTY;
 
     private List<AccessSegment> pending = new ArrayList<>(0);
 
@@ -82,8 +81,10 @@ AnswerTally answers = AnswerTally.EMPTY;
         }
         out.writeInt(pending.size());
         for (AccessSegment segment : pending) {
-            segment.writeAfter("", out); segment.answers().counts().writeTo(out); // the latencies of a backlog are not used
-} answers.writeTo(out);
+            segment.writeAfter("", out);
+            segment.answers().counts().writeTo(out); // the latencies of a backlog are not used
+        }
+        answers.writeTo(out);
         out.write(state.toBytes());
         return bytes.toByteArray();
     }
@@ -101,10 +102,15 @@ AnswerTally answers = AnswerTally.EMPTY;
         List<AccessSegment> pending = new ArrayList<>(segments);
         for (int i = 0; i < segments; i++) {
             AccessSegment segment = AccessSegment.readAfter("", in);
-pending.add(version > WITHOUT_ANSWERS ? segment.with(new AccessSegment.Answers(0, 0, AnswerCounts.readFrom(in))) : segment); }
-AnswerTally answers = version > WITHOUT_ANSWERS ? AnswerTally.readFrom(in) : AnswerTally.EMPTY;
+            pending.add(
+                    version > WITHOUT_ANSWERS
+                            ? segment.with(new AccessSegment.Answers(0, 0, AnswerCounts.readFrom(in)))
+                            : segment);
+        }
+        AnswerTally answers = version > WITHOUT_ANSWERS ? AnswerTally.readFrom(in) : AnswerTally.EMPTY;
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readNBytes(in.available())), published);
-        item.pending = pending; item.answers = answers;
+        item.pending = pending;
+        item.answers = answers;
         return item;
     }
 }

@@ -1,9 +1,5 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.placement.ledger.WaitingBook;
-import io.foreshard.core.placement.observations.RunObservation;
-import java.util.Set;
-
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -15,6 +11,8 @@ import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Population;
 import io.foreshard.core.placement.ledger.Stay;
 import io.foreshard.core.placement.ledger.StayBook;
+import io.foreshard.core.placement.ledger.WaitingBook;
+import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.LedgerEntry;
@@ -26,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Accounts for what the stays of items bring, and reports it while they last and when they are over. Not thread-safe. */
 final class Ledger {
@@ -36,7 +35,8 @@ final class Ledger {
     private final ControlGroup controlGroup;
     private final Population population;
     private final PlannerMetrics metrics;
-    private final OptionalLong startMillis; private final Set<String> tableGroups;
+    private final OptionalLong startMillis;
+    private final Set<String> tableGroups;
 
     /**
      * @param population learns from it
@@ -50,7 +50,8 @@ final class Ledger {
         this.configured =
                 new RegionPrices(settings.topology(), settings.placement().moveCostRoundTrips());
         this.controlGroup = settings.controlGroup();
-        this.metrics = metrics; this.tableGroups = settings.tableGroups();
+        this.metrics = metrics;
+        this.tableGroups = settings.tableGroups();
     }
 
     /**
@@ -68,7 +69,8 @@ final class Ledger {
             skip(item, record, prices, now);
             return entries;
         }
-        long before = book.accesses(); String markBefore = markOf(item.waiting());
+        long before = book.accesses();
+        String markBefore = markOf(item.waiting());
         if (!home.equals(book.home())) {
             entries.add(arrive(item, record, asked.equals(Optional.of(home)), prices, now));
         }
@@ -83,13 +85,15 @@ final class Ledger {
         }
         if (record.value() instanceof AccessRun run) {
             RunObservation seen = Observations.of(run);
-book.observe(seen, prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
-bookAnswers(item, seen);
-} else if (record.value() instanceof MigrationEvent event && event.getState() == MigrationState.COMMITTED && originOfMoveTo(home, record).isPresent()) {
-item.waiting().moved(event.getBytes());
-}
-String mark = markOf(item.waiting());
-boolean hasGrown = Long.highestOneBit(book.accesses()) > before || !mark.equals(markBefore);
+            book.observe(seen, prices, now).ifPresent(part -> entries.add(ended(item, part, prices)));
+            bookAnswers(item, seen);
+        } else if (record.value() instanceof MigrationEvent event
+                && event.getState() == MigrationState.COMMITTED
+                && originOfMoveTo(home, record).isPresent()) {
+            item.waiting().moved(event.getBytes());
+        }
+        String mark = markOf(item.waiting());
+        boolean hasGrown = Long.highestOneBit(book.accesses()) > before || !mark.equals(markBefore);
         if (!entries.isEmpty() || origin.isPresent() || corrected || hasGrown) {
             Stay open = item.waiting().withoutCachedReads(book.open(prices, now), prices);
             entries.add(entry(item, open, prices)
@@ -102,13 +106,15 @@ boolean hasGrown = Long.highestOneBit(book.accesses()) > before || !mark.equals(
     }
 
     /** Returns the part of an open stay's id that changes when its waiting or its bytes are worth another entry. */
-private static String markOf(WaitingBook waiting) { return ":" + waiting.milestone() + ":" + waiting.movedBytes(); }
+    private static String markOf(WaitingBook waiting) {
+        return ":" + waiting.milestone() + ":" + waiting.movedBytes();
+    }
 
-private void bookAnswers(PlannedItem item, RunObservation run) {
-item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMillis.orElse(Long.MIN_VALUE));
-}
+    private void bookAnswers(PlannedItem item, RunObservation run) {
+        item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMillis.orElse(Long.MIN_VALUE));
+    }
 
-/** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
+    /** The planner asks for a whole customer, and the executor then requests its items. Only their events show whose moves these are. */
     private static boolean hasMovedWithItsCustomer(PlannedItem item, PlannerRecord record) {
         return record.value() instanceof MigrationEvent event
                 && event.getState() == MigrationState.COMMITTED
@@ -144,7 +150,9 @@ item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMill
             item.forgetMove();
         }
         if (record.value() instanceof AccessRun run) {
-            RunObservation seen = Observations.of(run); book.skip(seen); bookAnswers(item, seen);
+            RunObservation seen = Observations.of(run);
+            book.skip(seen);
+            bookAnswers(item, seen);
         }
     }
 
@@ -179,30 +187,39 @@ item.waiting().observe(run.answers(), run.lastAccess().toEpochMilli(), startMill
     }
 
     /** A prediction counts all accesses, so it is compared with a saving that does so too. That one is not published. */
-private LedgerEntry ended(PlannedItem item, Stay ofAllAccesses, RegionPrices prices) {
-population.learn(ofAllAccesses, prices);
-Stay stay = item.waiting().withoutCachedReads(ofAllAccesses, prices);
-metrics.book(stay);
-LedgerEntry entry = entry(item, stay, prices).setId("s:" + idOf(item, stay)).setKind(LedgerKind.STAY).build();
-item.waiting().close(stay, item.wasImposed());
-return entry;
-}
+    private LedgerEntry ended(PlannedItem item, Stay ofAllAccesses, RegionPrices prices) {
+        population.learn(ofAllAccesses, prices);
+        Stay stay = item.waiting().withoutCachedReads(ofAllAccesses, prices);
+        metrics.book(stay);
+        LedgerEntry entry = entry(item, stay, prices)
+                .setId("s:" + idOf(item, stay))
+                .setKind(LedgerKind.STAY)
+                .build();
+        item.waiting().close(stay, item.wasImposed());
+        return entry;
+    }
 
-/** A page takes several round trips, as measured. A key takes one, and its measured latency mostly shows a cold or busy machine. */
-private double waitingUnitMillis(ItemId item, RegionPrices prices) {
-return item.itemId().equals(ItemId.WHOLE_CUSTOMER) || tableGroups.contains(item.itemId()) ? prices.unitMillis() : prices.meanRoundTripMillis();
-}
+    /** A page takes several round trips, as measured. A key takes one, and its measured latency mostly shows a cold or busy machine. */
+    private double waitingUnitMillis(ItemId item, RegionPrices prices) {
+        return item.itemId().equals(ItemId.WHOLE_CUSTOMER) || tableGroups.contains(item.itemId())
+                ? prices.unitMillis()
+                : prices.meanRoundTripMillis();
+    }
 
     private static String idOf(PlannedItem item, Stay stay) {
         return item.placement().item().key() + ':' + stay.begin().toEpochMilli();
     }
 
     private LedgerEntry.Builder entry(PlannedItem item, Stay stay, RegionPrices prices) {
-ItemId id = item.placement().item();
-LedgerEntry.Builder entry = LedgerEntry.newBuilder().setBytes(item.waiting().movedBytes());
-item.waiting().of(stay, item.wasImposed(), prices, waitingUnitMillis(id, prices)).ifPresent(waiting -> entry.setWaitedMillis(waiting.waitedMillis()).setSavedByMovesMillis(waiting.savedByMovesMillis()).setSavedByCopiesMillis(waiting.savedByCopiesMillis()));
-return entry
-                .setCustomerId(id.customerId())
+        ItemId id = item.placement().item();
+        LedgerEntry.Builder entry =
+                LedgerEntry.newBuilder().setBytes(item.waiting().movedBytes());
+        item.waiting()
+                .of(stay, item.wasImposed(), prices, waitingUnitMillis(id, prices))
+                .ifPresent(waiting -> entry.setWaitedMillis(waiting.waitedMillis())
+                        .setSavedByMovesMillis(waiting.savedByMovesMillis())
+                        .setSavedByCopiesMillis(waiting.savedByCopiesMillis()));
+        return entry.setCustomerId(id.customerId())
                 .setItemId(id.itemId())
                 .setRegion(stay.home().name())
                 .setPreviousRegion(stay.previous().map(Region::name).orElse(null))

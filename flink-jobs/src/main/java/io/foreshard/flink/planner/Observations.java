@@ -1,27 +1,25 @@
 package io.foreshard.flink.planner;
 
-import java.util.Map;
-import io.foreshard.core.mobility.AnswerTally;
-import java.util.HashMap;
-
-import io.foreshard.schemas.ItemAnswers;
-import io.foreshard.schemas.RegionAnswers;
-
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.forecast.RegionForecast;
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.observations.ScoreObservation;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.ItemAnswers;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PreviousRun;
+import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.ScoreTrigger;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -71,16 +69,27 @@ final class Observations {
                 Instant.ofEpochMilli(Math.max(run.getStart(), run.getLastAccess())),
                 Math.max(1, run.getLength()),
                 previous(run.getPrevious()),
-                run.getRoundTripsPerAccess(), answers(run.getAnswers())); }
+                run.getRoundTripsPerAccess(),
+                answers(run.getAnswers()));
+    }
 
-private static AnswerTally answers(@Nullable ItemAnswers answers) {
-if (answers == null) { return AnswerTally.EMPTY; }
-Map<Region, AnswerTally.Row> rows = new HashMap<>();
-for (RegionAnswers row : answers.getRegions()) {
-rows.put(new Region(row.getRegion()), new AnswerTally.Row(row.getAccesses(), row.getUncached(), row.getRemote(), row.getSpared(), row.getReadsInRow()));
-}
-return new AnswerTally(answers.getSince(), answers.getLastNeed(), answers.getReported(), rows);
-}
+    private static AnswerTally answers(@Nullable ItemAnswers answers) {
+        if (answers == null) {
+            return AnswerTally.EMPTY;
+        }
+        Map<Region, AnswerTally.Row> rows = new HashMap<>();
+        for (RegionAnswers row : answers.getRegions()) {
+            rows.put(
+                    new Region(row.getRegion()),
+                    new AnswerTally.Row(
+                            row.getAccesses(),
+                            row.getUncached(),
+                            row.getRemote(),
+                            row.getSpared(),
+                            row.getReadsInRow()));
+        }
+        return new AnswerTally(answers.getSince(), answers.getLastNeed(), answers.getReported(), rows);
+    }
 
     private static RunObservation.@Nullable PreviousRun previous(@Nullable PreviousRun previous) {
         return previous == null

@@ -1,10 +1,9 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.core.placement.ledger.WaitingBook;
-
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.ledger.StayBook;
+import io.foreshard.core.placement.ledger.WaitingBook;
 import io.foreshard.core.window.UnlockedStreams;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -22,8 +21,8 @@ final class PlannedItem {
 
     private static final int VERSION = 5;
 
-/** The version of release 0.3. */
-private static final int WITHOUT_WAITING = 4;
+    /** The version of release 0.3. */
+    private static final int WITHOUT_WAITING = 4;
 
     /** The version of release 0.2, which does not say when and by whom the item was moved. */
     private static final int WITHOUT_MOVE = 3;
@@ -38,7 +37,8 @@ private static final int WITHOUT_WAITING = 4;
 
     private final ItemPlacement placement;
     private final StayBook book;
-    private WaitingBook waiting = new WaitingBook(); private long nowMillis;
+    private WaitingBook waiting = new WaitingBook();
+    private long nowMillis;
     private long newsMillis;
     private long tickMillis = NO_TICK;
     private String requestId = NO_REQUEST;
@@ -66,9 +66,11 @@ private static final int WITHOUT_WAITING = 4;
         return book;
     }
 
-    WaitingBook waiting() { return waiting; }
+    WaitingBook waiting() {
+        return waiting;
+    }
 
-/** Event time of the item, which never goes back. */
+    /** Event time of the item, which never goes back. */
     Instant advance(long eventMillis) {
         nowMillis = Math.max(nowMillis, eventMillis);
         return Instant.ofEpochMilli(nowMillis);
@@ -164,7 +166,8 @@ private static final int WITHOUT_WAITING = 4;
         out.writeDouble(predictedMillis);
         out.writeLong(movedAtMillis);
         out.writeBoolean(imposed);
-        book.writeTo(out); waiting.writeTo(out);
+        book.writeTo(out);
+        waiting.writeTo(out);
         out.write(placement.toBytes());
         return bytes.toByteArray();
     }
@@ -183,10 +186,12 @@ private static final int WITHOUT_WAITING = 4;
             double predicted = in.readDouble();
             long movedAt = version > WITHOUT_MOVE ? in.readLong() : NOT_MOVED;
             boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
-            StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST); WaitingBook waiting = version > WITHOUT_WAITING ? WaitingBook.readFrom(in) : new WaitingBook();
+            StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST);
+            WaitingBook waiting = version > WITHOUT_WAITING ? WaitingBook.readFrom(in) : new WaitingBook();
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));
-            item.waiting = waiting; item.newsMillis = news;
+            item.waiting = waiting;
+            item.newsMillis = news;
             item.tickMillis = tick;
             item.requestId = request;
             item.predictedMillis = predicted;

@@ -1,7 +1,5 @@
 package io.foreshard.flink.planner;
 
-import java.util.Set;
-
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PlannerConfiguration;
 import io.foreshard.core.ControlGroup;
@@ -10,6 +8,7 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PlacementSettings;
 import java.io.Serializable;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * What the planner's operators need of the configuration. Durations are event time unless noted. Immutable.
@@ -27,7 +26,8 @@ record PlannerSettings(
         Duration catchUpBound,
         Duration itemTimeToLive,
         int maximumItems,
-        Duration migrationTime, Set<String> tableGroups)
+        Duration migrationTime,
+        Set<String> tableGroups)
         implements Serializable {
 
     static PlannerSettings of(ForeshardConfiguration configuration) {
@@ -39,7 +39,8 @@ record PlannerSettings(
                 configuration.analyzer().catchUpBound(),
                 configuration.analyzer().stateTimeToLive(),
                 configuration.analyzer().maximumItemsPerCustomer(),
-                configuration.executor().migrationDeadline(), Set.copyOf(configuration.tables().keySet()));
+                configuration.executor().migrationDeadline(),
+                Set.copyOf(configuration.tables().keySet()));
     }
 
     PlacementSettings placement() {

@@ -1,7 +1,5 @@
 package io.foreshard.flink.topics;
 
-import io.foreshard.schemas.codec.CopyHeader;
-
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.flink.wire.Incoming;
@@ -10,6 +8,7 @@ import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
 import io.foreshard.flink.wire.ValueType;
+import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.TimeToLiveHeader;
@@ -90,7 +89,11 @@ public final class RecordDeserialization<T extends SpecificRecord>
             } else {
                 out.collect(new Incoming<>(
                         new Received<>(
-                                origin, kafka.key(), decoded.orElseThrow(), TimeToLiveHeader.read(kafka.headers()), CopyHeader.read(kafka.headers())),
+                                origin,
+                                kafka.key(),
+                                decoded.orElseThrow(),
+                                TimeToLiveHeader.read(kafka.headers()),
+                                CopyHeader.read(kafka.headers())),
                         accepted ? null : kafka.value(),
                         null,
                         regionOrNull));

@@ -1,7 +1,6 @@
 package io.foreshard.flink.wire;
 
 import io.foreshard.schemas.codec.CopyHeader;
-
 import io.foreshard.schemas.codec.TimeToLiveHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,8 @@ public record Received<T>(
         Origin origin,
         byte @Nullable [] keyOrNull,
         @Nullable T valueOrNull,
-        long timeToLiveMillis, CopyHeader copy) {
+        long timeToLiveMillis,
+        CopyHeader copy) {
 
     private static final Origin NOWHERE = new Origin("", -1, -1, -1);
 

@@ -1,7 +1,6 @@
 package io.foreshard.flink.wire;
 
 import io.foreshard.schemas.codec.CopyHeader;
-
 import java.io.IOException;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.core.memory.DataInputView;
@@ -31,7 +30,8 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         out.writeLong(origin.offset());
         out.writeLong(origin.timestampMillis());
         WireBytes.writeNullable(received.keyOrNull(), out);
-        out.writeLong(received.timeToLiveMillis()); out.writeUTF(received.copy().name());
+        out.writeLong(received.timeToLiveMillis());
+        out.writeUTF(received.copy().name());
         T value = received.valueOrNull();
         out.writeBoolean(value != null);
         if (value != null) {
@@ -43,7 +43,8 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
     public Received<T> read(DataInputView in) throws IOException {
         Origin origin = new Origin(in.readUTF(), in.readInt(), in.readLong(), in.readLong());
         byte[] key = WireBytes.readNullable(in);
-        long timeToLiveMillis = in.readLong(); CopyHeader copy = CopyHeader.valueOf(in.readUTF());
+        long timeToLiveMillis = in.readLong();
+        CopyHeader copy = CopyHeader.valueOf(in.readUTF());
         return new Received<>(origin, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy);
     }
 

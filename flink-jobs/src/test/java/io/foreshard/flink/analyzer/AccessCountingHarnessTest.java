@@ -1,18 +1,17 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.core.mobility.AnswerCounts;
-import io.foreshard.schemas.codec.CopyHeader;
-
 import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.ServedBy;
+import io.foreshard.schemas.codec.CopyHeader;
 import java.util.List;
 import org.apache.flink.streaming.api.operators.ProcessOperator;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
@@ -124,7 +123,14 @@ class AccessCountingHarnessTest {
                         "anna",
                         "cart",
                         List.of(new AccessSegment(
-                                EUROPE, 10, 10, 3, 0, 3, 0, new AccessSegment.Answers(2, 800, new AnswerCounts(1, 0, 0, 1, 0)))))),
+                                EUROPE,
+                                10,
+                                10,
+                                3,
+                                0,
+                                3,
+                                0,
+                                new AccessSegment.Answers(2, 800, new AnswerCounts(1, 0, 0, 1, 0)))))),
                 harness.extractOutputValues());
     }
 
@@ -133,8 +139,8 @@ class AccessCountingHarnessTest {
         for (long[] timeAndLife : new long[][] {{10, 5000}, {12, 0}, {11, 4999}}) {
             AccessEvent event =
                     new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
-            harness.processElement(new StreamRecord<>(
-                    new Received<>(new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE)));
+            harness.processElement(new StreamRecord<>(new Received<>(
+                    new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE)));
         }
         endBatch();
         assertEquals(0, ((Signal.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());

@@ -1,16 +1,12 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.schemas.AccessEvent;
-import io.foreshard.schemas.codec.CopyHeader;
-import io.foreshard.schemas.codec.TimeToLiveHeader;
-import io.foreshard.flink.wire.Received;
-
-import io.foreshard.flink.wire.Origin;
-
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.wire.Origin;
+import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.AnalyzerParameters;
 import io.foreshard.schemas.CustomerQuery;
@@ -20,6 +16,8 @@ import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ShardMapChange;
+import io.foreshard.schemas.codec.CopyHeader;
+import io.foreshard.schemas.codec.TimeToLiveHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -120,13 +118,14 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     /** An access as a sidecar logs it. */
-public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
-var received = new Received<>(new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy);
-harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
-return this;
-}
+    public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
+        var received = new Received<>(
+                new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy);
+        harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
+        return this;
+    }
 
-/** Accesses that were counted together. */
+    /** Accesses that were counted together. */
     AnalysisHarness accesses(String customer, String item, AccessSegment... segments) throws Exception {
         harness.processElement1(new StreamRecord<>(new Signal.Accesses(customer, item, List.of(segments))));
         return this;
@@ -217,7 +216,10 @@ return this;
         return side(ItemAnalysis.RUNS);
     }
 
-    List<AccessAnomaly> anomalies() {
+    /** The answers in a record are those of its whole batch, so they depend on how the accesses were counted together. */
+List<AccessRun> runsWithoutAnswers() { return runs().stream().map(run -> AccessRun.newBuilder(run).setAnswers(null).build()).toList(); }
+
+List<AccessAnomaly> anomalies() {
         return side(ItemAnalysis.ANOMALIES);
     }
 

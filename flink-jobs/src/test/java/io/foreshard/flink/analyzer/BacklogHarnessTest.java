@@ -147,7 +147,7 @@ class BacklogHarnessTest {
             once.watermark(START + 30 * HOUR - 1);
             assertEquals(steps.anomalies(), once.anomalies());
             assertTrue(leap.anomalies().size() >= 2, leap.anomalies()::toString);
-            assertEquals(last(steps.runs()), last(leap.runs()));
+            assertEquals(last(steps.runsWithoutAnswers()), last(leap.runsWithoutAnswers()));
             // A new home is published immediately, with all that is known of the item.
             steps.map(MapScope.ITEM, "anna", "cart", AMERICA + "-1", 7);
             leap.map(MapScope.ITEM, "anna", "cart", AMERICA + "-1", 7);

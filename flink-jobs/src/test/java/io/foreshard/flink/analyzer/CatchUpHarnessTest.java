@@ -71,7 +71,7 @@ class CatchUpHarnessTest {
     /** Of milestones that are counted in one go only the last one is published. */
     private static Map<String, AccessRun> lastOfEachRun(AnalysisHarness analysis) {
         Map<String, AccessRun> last = new LinkedHashMap<>();
-        analysis.runs().forEach(run -> last.put(run.getItemId() + run.getRegion() + run.getStart(), run));
+        analysis.runsWithoutAnswers().forEach(run -> last.put(run.getItemId() + run.getRegion() + run.getStart(), run));
         return last;
     }
 

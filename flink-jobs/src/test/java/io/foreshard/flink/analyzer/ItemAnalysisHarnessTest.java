@@ -1,7 +1,5 @@
 package io.foreshard.flink.analyzer;
 
-import io.foreshard.core.mobility.AnswerCounts;
-
 import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.ASIA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
@@ -15,6 +13,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.mobility.ItemAnalyzer;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.PopulationProfile;
@@ -134,12 +133,26 @@ class ItemAnalysisHarnessTest {
                     "anna",
                     "cart",
                     new AccessSegment(
-                            AMERICA, START, START, 9, 0, 0, 0, new AccessSegment.Answers(9, 9 * 5_000, new AnswerCounts(0, 0, 9, 0, 0))));
+                            AMERICA,
+                            START,
+                            START,
+                            9,
+                            0,
+                            0,
+                            0,
+                            new AccessSegment.Answers(9, 9 * 5_000, new AnswerCounts(0, 0, 9, 0, 0))));
             analysis.accesses(
                     "anna",
                     "cart",
                     new AccessSegment(
-                            ASIA, START, START, 9, 0, 0, 9, new AccessSegment.Answers(9, 9 * 1_005_000, new AnswerCounts(0, 0, 0, 9, 0))));
+                            ASIA,
+                            START,
+                            START,
+                            9,
+                            0,
+                            0,
+                            9,
+                            new AccessSegment.Answers(9, 9 * 1_005_000, new AnswerCounts(0, 0, 0, 9, 0))));
 
             assertEquals(1, analysis.runs().get(0).getRoundTripsPerAccess());
             assertEquals((9 * 5 + 1) / 10.0, analysis.runs().get(1).getRoundTripsPerAccess(), 1e-4);

@@ -51,7 +51,8 @@ record DemoEvidence(
                 to.fetched() - from.fetched(),
                 to.hits() - from.hits(),
                 to.beforeFirstAccess() - from.beforeFirstAccess(),
-                to.wasted() - from.wasted(), to.refreshed() - from.refreshed());
+                to.wasted() - from.wasted(),
+                to.refreshed() - from.refreshed());
     }
 
     /** What was counted over the last half. */

@@ -158,7 +158,7 @@ record DemoResult(
      * @param beforeFirstAccess prefetched items whose first use was the first access of a run in that region
      * @param refreshed standing copies that were fetched again after a change
      */
-record Prefetch(long fetched, long hits, long beforeFirstAccess, long wasted, long refreshed) {}
+    record Prefetch(long fetched, long hits, long beforeFirstAccess, long wasted, long refreshed) {}
 
     /** Context for the reader: the whole run, the first half included, in which the patterns are still to be learned. */
     record Whole(

@@ -97,10 +97,12 @@ final class Placements {
         findCached();
     }
 
-    private boolean isSlow(Observation seen) { return roundTrips(seen) >= 1; }
+    private boolean isSlow(Observation seen) {
+        return roundTrips(seen) >= 1;
+    }
 
-/** Returns the latency as a multiple of the round trip to the nearest other region. */
-private double roundTrips(Observation seen) {
+    /** Returns the latency as a multiple of the round trip to the nearest other region. */
+    private double roundTrips(Observation seen) {
         Region here = seen.access().region();
         double shortestRoundTrip = topology.regions().stream()
                 .filter(other -> !other.equals(here))
@@ -131,13 +133,19 @@ private double roundTrips(Observation seen) {
     /** The run itself. */
     Placement measured() {
         Traffic traffic = run();
-        long prefetched = evidence.latePrefetches().fetched() + evidence.latePrefetches().refreshed();
+        long prefetched =
+                evidence.latePrefetches().fetched() + evidence.latePrefetches().refreshed();
         double bytes = prefetched * sizes.values().stream().collect(Collectors.averagingDouble(size -> size));
         return traffic.sum(prefetched, bytes, meanUsd(bytes));
     }
 
     private Traffic run() {
-        Traffic traffic = new Traffic(); if (rules.heldMillis() > 0) { observations.stream().filter(seen -> seen.answered() && !seen.access().isWrite() && roundTrips(seen) < 0.5).forEach(seen -> traffic.spared.add(seen.access())); }
+        Traffic traffic = new Traffic();
+        if (rules.heldMillis() > 0) {
+            observations.stream()
+                    .filter(seen -> seen.answered() && !seen.access().isWrite() && roundTrips(seen) < 0.5)
+                    .forEach(seen -> traffic.spared.add(seen.access()));
+        }
         Deque<MoveObserved> moves = new ArrayDeque<>(committed());
         for (Access access : accesses) {
             while (!moves.isEmpty() && moves.element().committedEventMillis() <= access.timestampMillis()) {
@@ -281,9 +289,9 @@ private double roundTrips(Observation seen) {
         private final Set<Access> waited = Collections.newSetFromMap(new IdentityHashMap<>());
 
         /** The reads that are known to have been answered within their region. */
-private final Set<Access> spared = Collections.newSetFromMap(new IdentityHashMap<>());
+        private final Set<Access> spared = Collections.newSetFromMap(new IdentityHashMap<>());
 
-private long served;
+        private long served;
         private long paid;
         private long reads;
         private long moves;
@@ -308,7 +316,8 @@ private long served;
         @Override
         protected void countAccess(Access access, Region home) {
             boolean paused = access.timestampMillis() < pausedUntil.getOrDefault(access.item(), Long.MIN_VALUE);
-            boolean waits = !cached.contains(access) && !spared.contains(access) && (paused || !home.equals(access.region()));
+            boolean waits =
+                    !cached.contains(access) && !spared.contains(access) && (paused || !home.equals(access.region()));
             if (waits) {
                 waited.add(access);
             }

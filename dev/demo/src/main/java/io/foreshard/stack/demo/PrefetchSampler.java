@@ -56,7 +56,8 @@ final class PrefetchSampler implements AutoCloseable {
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_fetched_items_total", "")),
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_hits_total", "")),
                 Math.round(PrometheusText.sum(text, "foreshard_prefetch_first_access_hits_total", "")),
-                Math.round(PrometheusText.sum(text, "foreshard_prefetch_wasted_items_total", "")), Math.round(PrometheusText.sum(text, "foreshard_standing_refreshes_total", "")));
+                Math.round(PrometheusText.sum(text, "foreshard_prefetch_wasted_items_total", "")),
+                Math.round(PrometheusText.sum(text, "foreshard_standing_refreshes_total", "")));
     }
 
     @Override

@@ -28,7 +28,9 @@ class PlacementsTest {
 
     private final List<Observation> seen = new ArrayList<>();
     private final List<ServedAccess> served = new ArrayList<>();
-    private final Placements placements; private final DemoEvidence evidence; private final Placements.Rules rules;
+    private final Placements placements;
+    private final DemoEvidence evidence;
+    private final Placements.Rules rules;
 
     PlacementsTest() {
         access(0, A, false, 5);
@@ -49,7 +51,9 @@ class PlacementsTest {
                 List.of(A, B),
                 Map.of(A, Map.of(B, Duration.ofMillis(100))),
                 Map.of(new PartitionId("a-1"), A, new PartitionId("b-1"), B));
-        evidence = new DemoEvidence(1, 0, 0, served, seen, moves, prefetches); rules = new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5, 1); placements = new Placements(evidence, rules, "c"::equals);
+        evidence = new DemoEvidence(1, 0, 0, served, seen, moves, prefetches);
+        rules = new Placements.Rules(topology, new CostConfiguration(Map.of(A, Map.of(B, 2.0))), 10, 1.5, 1);
+        placements = new Placements(evidence, rules, "c"::equals);
     }
 
     /** The accesses at 100 and 120 come before the move, the one at 200 in its pause, and the one at 300 from the old region. */
@@ -88,13 +92,13 @@ class PlacementsTest {
     }
 
     @Test
-void aDistantReadThatACopyHasAnsweredHasNotWaited() {
-access(400, A, false, 2);
-Placements withCopy = new Placements(evidence, rules, "c"::equals);
-assertEquals(4 / 7.0, withCopy.measured().paidRoundTripShare(), 1e-9);
-}
+    void aDistantReadThatACopyHasAnsweredHasNotWaited() {
+        access(400, A, false, 2);
+        Placements withCopy = new Placements(evidence, rules, "c"::equals);
+        assertEquals(4 / 7.0, withCopy.measured().paidRoundTripShare(), 1e-9);
+    }
 
-private static void check(int paid, long moves, long reads, long bytes, Placement found) {
+    private static void check(int paid, long moves, long reads, long bytes, Placement found) {
         assertEquals(paid / 6.0, found.paidRoundTripShare(), 1e-9);
         assertEquals(moves, found.moves());
         assertEquals(reads, found.crossRegionReads());

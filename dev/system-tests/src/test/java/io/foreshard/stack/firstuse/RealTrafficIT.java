@@ -1,23 +1,22 @@
 package io.foreshard.stack.firstuse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.foreshard.operations.ledger.LedgerTotals;
-import io.foreshard.schemas.LedgerEntry;
-import io.foreshard.core.ControlGroup;
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.ControlGroup;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.operations.ledger.LedgerTotals;
 import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
@@ -178,53 +177,63 @@ class RealTrafficIT {
     }
 
     /** Its commuter and its readers would teach the planner patience too. */
-@Test
-@Order(Order.DEFAULT + 2)
-@SuppressWarnings("try") // the tail only has to be open
-void theLedgerAgreesWithWhatClientsMeasureAgainstTwinsInTheControlGroup() throws Exception {
-ControlGroup group = stack.configuration().controlGroup();
-Twins commuter = new Twins("twin-commuter", group);
-Twins follower = new Twins("twin-follower", group);
-Twins reader = new Twins("twin-reader", group);
-List<Twins> all = List.of(commuter, follower, reader);
-Queue<LedgerEntry> entries = new ConcurrentLinkedQueue<>();
-try (Jedis america = connect(HOME); Jedis asia = connect(new Region("ap-northeast"));
-var tail = new TopicTail<>(stack.configuration(), Topic.PLACEMENT_LEDGER, LedgerEntry.class, entries::add)) {
-all.forEach(twins -> twins.create(america));
-for (int turn = 0; turn < 28; turn++) {
-Jedis office = turn < 12 || turn >= 16 ? asia : america;
-follower.write(america);
-for (int i = 0; i < 4; i++) {
-commuter.write(office);
-commuter.read(office);
-reader.read(turn / 4 % 2 == 0 ? asia : america);
-Thread.sleep(100);
-}
-follower.read(asia);
-}
-Operator operator = new Operator(stack);
-operator.explain(reader.treated, () -> reader.read(regionOf(new ItemId(reader.treated, "cart")).equals(HOME) ? asia : america), answer -> answer.at("/items/0/stay/code").asText().equals("COPIES"));
-operator.status(answer -> answer.at("/benefit/copiedBytes").asLong() > 0 && answer.at("/benefit/treated/movedBytes").asLong() > 0);
-operator.run(0, "ledger");
-}
+    @Test
+    @Order(Order.DEFAULT + 2)
+    @SuppressWarnings("try") // the tail only has to be open
+    void theLedgerAgreesWithWhatClientsMeasureAgainstTwinsInTheControlGroup() throws Exception {
+        ControlGroup group = stack.configuration().controlGroup();
+        Twins commuter = new Twins("twin-commuter", group);
+        Twins follower = new Twins("twin-follower", group);
+        Twins reader = new Twins("twin-reader", group);
+        List<Twins> all = List.of(commuter, follower, reader);
+        Queue<LedgerEntry> entries = new ConcurrentLinkedQueue<>();
+        try (Jedis america = connect(HOME);
+                Jedis asia = connect(new Region("ap-northeast"));
+                var tail = new TopicTail<>(
+                        stack.configuration(), Topic.PLACEMENT_LEDGER, LedgerEntry.class, entries::add)) {
+            all.forEach(twins -> twins.create(america));
+            for (int turn = 0; turn < 28; turn++) {
+                Jedis office = turn < 12 || turn >= 16 ? asia : america;
+                follower.write(america);
+                for (int i = 0; i < 4; i++) {
+                    commuter.write(office);
+                    commuter.read(office);
+                    reader.read(turn / 4 % 2 == 0 ? asia : america);
+                    Thread.sleep(100);
+                }
+                follower.read(asia);
+            }
+            Operator operator = new Operator(stack);
+            operator.explain(
+                    reader.treated,
+                    () -> reader.read(
+                            regionOf(new ItemId(reader.treated, "cart")).equals(HOME) ? asia : america),
+                    answer -> answer.at("/items/0/stay/code").asText().equals("COPIES"));
+            operator.status(answer -> answer.at("/benefit/copiedBytes").asLong() > 0
+                    && answer.at("/benefit/treated/movedBytes").asLong() > 0);
+            operator.run(0, "ledger");
+        }
 
-JsonNode booked = totals(entries, "twin-");
-double byMoves = booked.path("savedByMovesMillis").asDouble();
-double byCopies = booked.path("savedByCopiesMillis").asDouble();
-double measured = all.stream().mapToDouble(Twins::savedMillis).sum();
-System.out.printf("saved: %.0f ms measured, %.0f booked for moves and %.0f for copies%n", measured, byMoves, byCopies);
-assertTrue(byMoves > 0 && byCopies > 0, booked::toString);
-assertEquals(measured, byMoves + byCopies, measured / 5, booked::toString);
-assertTrue(totals(entries, reader.treated).path("moves").asInt() <= 1, "a key that is only read commutes");
-}
+        JsonNode booked = totals(entries, "twin-");
+        double byMoves = booked.path("savedByMovesMillis").asDouble();
+        double byCopies = booked.path("savedByCopiesMillis").asDouble();
+        double measured = all.stream().mapToDouble(Twins::savedMillis).sum();
+        System.out.printf(
+                "saved: %.0f ms measured, %.0f booked for moves and %.0f for copies%n", measured, byMoves, byCopies);
+        assertTrue(byMoves > 0 && byCopies > 0, booked::toString);
+        assertEquals(measured, byMoves + byCopies, measured / 5, booked::toString);
+        assertTrue(totals(entries, reader.treated).path("moves").asInt() <= 1, "a key that is only read commutes");
+    }
 
-private static JsonNode totals(Collection<LedgerEntry> entries, String prefix) throws IOException {
-LedgerTotals totals = new LedgerTotals(0);
-entries.stream().filter(entry -> entry.getCustomerId().startsWith(prefix)).forEach(totals::add);
-return new ObjectMapper().readTree(totals.json()).path("treated");
-}
+    private static JsonNode totals(Collection<LedgerEntry> entries, String prefix) throws IOException {
+        LedgerTotals totals = new LedgerTotals(0);
+        entries.stream()
+                .filter(entry -> entry.getCustomerId().startsWith(prefix))
+                .forEach(totals::add);
+        return new ObjectMapper().readTree(totals.json()).path("treated");
+    }
 
-private void awaitHome(ShippedTraffic traffic, ItemId item, Region region, Instant arrival) {
+    private void awaitHome(ShippedTraffic traffic, ItemId item, Region region, Instant arrival) {
         traffic.sendUntil(
                 arrival.plus(PROMISED),
                 item + " is in " + region,

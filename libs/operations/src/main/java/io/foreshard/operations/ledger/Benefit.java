@@ -20,7 +20,8 @@ public record Benefit(
         Group control,
         Group imposed,
         long advisedMoves,
-        double advisedSavingMillis, long copiedBytes,
+        double advisedSavingMillis,
+        long copiedBytes,
         List<String> sentences) {
 
     public Benefit {
@@ -45,5 +46,9 @@ public record Benefit(
             long moves,
             long returned,
             double predictedMillis,
-            double savedMillis, double waitedMillis, double savedByMovesMillis, double savedByCopiesMillis, long movedBytes) {}
+            double savedMillis,
+            double waitedMillis,
+            double savedByMovesMillis,
+            double savedByCopiesMillis,
+            long movedBytes) {}
 }

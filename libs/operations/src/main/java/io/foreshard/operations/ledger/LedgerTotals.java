@@ -32,7 +32,8 @@ public final class LedgerTotals {
     private final Map<StayKey, LedgerEntry> open = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Calibration calibration = new Calibration();
-    private long advised; private long copiedBytes;
+    private long advised;
+    private long copiedBytes;
     private double advisedMillis;
 
     private enum Account {
@@ -63,7 +64,7 @@ public final class LedgerTotals {
         private void add(LedgerEntry entry) {
             items.add(entry.getCustomerId() + ":" + entry.getItemId());
             Double waited = entry.getWaitedMillis(); // an entry of an earlier release has only its cost and saving
-figures = new Benefit.Group(
+            figures = new Benefit.Group(
                     items.size(),
                     figures.accesses() + entry.getAccesses(),
                     figures.remoteAccesses() + entry.getRemoteAccesses(),
@@ -72,7 +73,12 @@ figures = new Benefit.Group(
                     figures.moves() + (entry.getMoved() ? 1 : 0),
                     figures.returned() + (entry.getReturned() ? 1 : 0),
                     figures.predictedMillis() + entry.getPredictedMillis(),
-                    figures.savedMillis() + entry.getSavedMillis(), figures.waitedMillis() + (waited == null ? entry.getCostMillis() : waited), figures.savedByMovesMillis() + (waited == null ? entry.getSavedMillis() : entry.getSavedByMovesMillis()), figures.savedByCopiesMillis() + entry.getSavedByCopiesMillis(), figures.movedBytes() + entry.getBytes());
+                    figures.savedMillis() + entry.getSavedMillis(),
+                    figures.waitedMillis() + (waited == null ? entry.getCostMillis() : waited),
+                    figures.savedByMovesMillis()
+                            + (waited == null ? entry.getSavedMillis() : entry.getSavedByMovesMillis()),
+                    figures.savedByCopiesMillis() + entry.getSavedByCopiesMillis(),
+                    figures.movedBytes() + entry.getBytes());
         }
 
         private Sums copy() {
@@ -100,7 +106,9 @@ figures = new Benefit.Group(
                     StayKey.of(entry),
                     entry,
                     (known, next) -> next.getAccesses() >= known.getAccesses() ? next : known);
-        } else if (entry.getKind() == LedgerKind.COPIES && seen.add(entry.getId())) { copiedBytes += entry.getBytes(); } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
+        } else if (entry.getKind() == LedgerKind.COPIES && seen.add(entry.getId())) {
+            copiedBytes += entry.getBytes();
+        } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
             advised++;
             advisedMillis += entry.getPredictedMillis();
         } else if (entry.getKind() == LedgerKind.STAY && seen.add(entry.getId())) {
@@ -124,18 +132,28 @@ figures = new Benefit.Group(
         Benefit.Group control = group(Account.CONTROL);
         Benefit.Group imposed = group(Account.IMPOSED);
         return new Benefit(
-                since, treated, control, imposed, advised, advisedMillis, copiedBytes, sentences(treated, control, imposed));
+                since,
+                treated,
+                control,
+                imposed,
+                advised,
+                advisedMillis,
+                copiedBytes,
+                sentences(treated, control, imposed));
     }
 
     private List<String> sentences(Benefit.Group treated, Benefit.Group control, Benefit.Group imposed) {
         List<String> sentences = new ArrayList<>();
         if (treated.moves() > 0 || treated.savedByMovesMillis() != 0) {
-            sentences.add("The planner has made " + Words.count(treated.moves(), "move")
-                    + ". Its moves have " + outcome(treated.savedByMovesMillis(), treated.movedBytes()));
+            sentences.add("The planner has made " + Words.count(treated.moves(), "move") + ". Its moves have "
+                    + outcome(treated.savedByMovesMillis(), treated.movedBytes()));
         } else {
             sentences.add("The ledger has no move of the planner yet.");
         }
-        if (copiedBytes > 0 || treated.savedByCopiesMillis() > 0) { sentences.add("Copies have " + outcome(treated.savedByCopiesMillis(), copiedBytes)); } if (treated.accesses() > 0) {
+        if (copiedBytes > 0 || treated.savedByCopiesMillis() > 0) {
+            sentences.add("Copies have " + outcome(treated.savedByCopiesMillis(), copiedBytes));
+        }
+        if (treated.accesses() > 0) {
             sentences.add("Customers that may move: " + describe(treated));
         }
         if (control.accesses() > 0) {
@@ -153,12 +171,14 @@ figures = new Benefit.Group(
     }
 
     private static String outcome(double savedMillis, long bytes) {
-return (savedMillis < 0 ? "added " : "saved ") + seconds(Math.abs(savedMillis)) + " of waiting, and sent " + Words.bytes(bytes) + " between regions.";
-}
+        return (savedMillis < 0 ? "added " : "saved ") + seconds(Math.abs(savedMillis)) + " of waiting, and sent "
+                + Words.bytes(bytes) + " between regions.";
+    }
 
-private static String describe(Benefit.Group group) {
+    private static String describe(Benefit.Group group) {
         return remoteShare(group) + " of " + Words.count(group.accesses(), "access")
-                + " came from another region, and clients waited " + perAccess(group, group.waitedMillis()) + " per access.";
+                + " came from another region, and clients waited " + perAccess(group, group.waitedMillis())
+                + " per access.";
     }
 
     /** Returns a table for people. */
@@ -172,12 +192,12 @@ private static String describe(Benefit.Group group) {
         row.accept("accesses", Benefit.Group::accesses);
         row.accept("from another region", LedgerTotals::remoteShare);
         row.accept("waiting per access", group -> perAccess(group, group.waitedMillis()));
-row.accept("waiting saved by moves", group -> seconds(group.savedByMovesMillis()));
-row.accept("waiting saved by copies", group -> seconds(group.savedByCopiesMillis()));
-row.accept("sent by moves", group -> Words.bytes(group.movedBytes()));
-text.append(line("sent for copies", List.of(Words.bytes(copiedBytes), "-", "-")));
-text.append("\nBy the planner's prices, which charge for each move and compare it with the home before:\n");
-row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
+        row.accept("waiting saved by moves", group -> seconds(group.savedByMovesMillis()));
+        row.accept("waiting saved by copies", group -> seconds(group.savedByCopiesMillis()));
+        row.accept("sent by moves", group -> Words.bytes(group.movedBytes()));
+        text.append(line("sent for copies", List.of(Words.bytes(copiedBytes), "-", "-")));
+        text.append("\nBy the planner's prices, which charge for each move and compare it with the home before:\n");
+        row.accept("latency cost per access", group -> perAccess(group, group.costMillis()));
         row.accept("... with perfect foresight", group -> perAccess(group, group.leastMillis()));
         row.accept("moves", Benefit.Group::moves);
         row.accept("... reversed before paying off", Benefit.Group::returned);
@@ -199,7 +219,8 @@ row.accept("latency cost per access", group -> perAccess(group, group.costMillis
         }
         calibration.writeTo(all.putArray("calibration"));
         return all.put("advisedMoves", advised)
-                .put("advisedSavingMillis", advisedMillis).put("copiedBytes", copiedBytes)
+                .put("advisedSavingMillis", advisedMillis)
+                .put("copiedBytes", copiedBytes)
                 .toPrettyString();
     }
 

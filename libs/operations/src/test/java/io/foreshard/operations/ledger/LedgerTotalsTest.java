@@ -123,19 +123,26 @@ class LedgerTotalsTest {
         assertEquals("0 | 0 | 0", row(totals, "items"));
     }
 
-@Test
-void movesAndCopiesEachHaveTheirSavingAndTheirBytes() {
-LedgerTotals totals = new LedgerTotals(0);
-totals.add(stay("a", false, 10, 5).setSavedMillis(9000).setWaitedMillis(100.0).setSavedByMovesMillis(2000).setSavedByCopiesMillis(3000).setBytes(70).build());
-LedgerEntry copies = stay("c", false, 0, 0).setKind(LedgerKind.COPIES).setBytes(2048).build();
-totals.add(copies);
-totals.add(copies);
+    @Test
+    void movesAndCopiesEachHaveTheirSavingAndTheirBytes() {
+        LedgerTotals totals = new LedgerTotals(0);
+        totals.add(stay("a", false, 10, 5)
+                .setSavedMillis(9000)
+                .setWaitedMillis(100.0)
+                .setSavedByMovesMillis(2000)
+                .setSavedByCopiesMillis(3000)
+                .setBytes(70)
+                .build());
+        LedgerEntry copies =
+                stay("c", false, 0, 0).setKind(LedgerKind.COPIES).setBytes(2048).build();
+        totals.add(copies);
+        totals.add(copies);
 
-assertEquals("1 | 0 | 0", row(totals, "items"));
-assertEquals("10.0 ms | - | -", row(totals, "waiting per access"));
-assertEquals("2.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by moves"));
-assertEquals("3.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by copies"));
-assertEquals("70 bytes | 0 bytes | 0 bytes", row(totals, "sent by moves"));
-assertEquals("2.0 KiB | - | -", row(totals, "sent for copies"));
-}
+        assertEquals("1 | 0 | 0", row(totals, "items"));
+        assertEquals("10.0 ms | - | -", row(totals, "waiting per access"));
+        assertEquals("2.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by moves"));
+        assertEquals("3.0 s | 0.0 s | 0.0 s", row(totals, "waiting saved by copies"));
+        assertEquals("70 bytes | 0 bytes | 0 bytes", row(totals, "sent by moves"));
+        assertEquals("2.0 KiB | - | -", row(totals, "sent for copies"));
+    }
 }
