@@ -50,8 +50,8 @@ final class Prefetching {
 
     private static final int MAX_HINTS = 10_000;
 
-    /** A round of the keeper itself waits for changes. */
-    private static final Duration KEEPER_PAUSE = Duration.ofMillis(5);
+    /** Changes and fetches of this time share their calls to Kafka, Redis and the homes. */
+    private static final Duration KEEPER_PAUSE = Duration.ofMillis(100);
 
     private final ForeshardConfiguration configuration;
     private final SidecarSettings settings;

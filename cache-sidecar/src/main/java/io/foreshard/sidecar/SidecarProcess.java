@@ -107,6 +107,7 @@ final class SidecarProcess implements Service {
 
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
+    private static final Duration POLICIES_AT_START = Duration.ofSeconds(3);
 
     private final ForeshardConfiguration configuration;
     private final Region region;
@@ -187,8 +188,6 @@ final class SidecarProcess implements Service {
         Shadows shadows = resources.add(new Shadows(partitions.local(), homes, policies::allows, metrics.registry()));
         plane = dataPlane(watermarks, homes, regional, shadows, policies);
         directory = directory(homes, policies);
-        listeners = resources.add(
-                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         Prefetching prefetching =
                 new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
         messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
@@ -203,6 +202,11 @@ final class SidecarProcess implements Service {
                     .electedBy(new Election(etcd, lease, prefetching.keeperName(), name())));
         }
         publishChanges(map.rule().orElseThrow(), lease);
+        // No cache is used until the policies are known, so the first clients would wait for every item.
+        policies.awaitKnown(POLICIES_AT_START);
+        listeners = resources.add(
+                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
+
         supervisor.start(
                 Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
         readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));

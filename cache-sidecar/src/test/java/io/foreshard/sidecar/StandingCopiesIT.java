@@ -12,8 +12,10 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Tier;
 import java.io.IOException;
@@ -260,5 +262,20 @@ class StandingCopiesIT {
         Thread.sleep(BEYOND_BOUND_MILLIS);
 
         assertReadWithoutWaiting("kept", "hanna:cart");
+    }
+
+    @Test
+    void the_first_read_after_a_restart_is_no_reason_to_move_unless_it_is_strict() throws Exception {
+        List<Key> key = List.of(Key.of(new ItemId("ida", "cart")));
+        call(eu, "SET", "ida:cart", "read only");
+        us.close();
+        try (SidecarProcess started =
+                new SidecarProcess(world.configuration(), SidecarWorld.US, InstantSource.system())) {
+            ReadPath reads = started.plane().reads();
+            assertEquals(CopyHeader.KEPT, reads.read(key, false).get(0).get().header());
+            assertEquals(CopyHeader.NONE, reads.read(key, true).get(0).get().header());
+        } finally {
+            us = startUs();
+        }
     }
 }

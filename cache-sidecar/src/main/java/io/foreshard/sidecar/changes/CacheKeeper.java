@@ -43,6 +43,8 @@ public final class CacheKeeper implements AutoCloseable {
     /** A batch is one script, which keeps Redis from answering reads. */
     private static final int BATCH = 500;
 
+    private static final int MAX_BATCHES_PER_CALL = 50;
+
     private final Map<String, Object> properties;
     private final String topic;
     private final StandingIndex index;
@@ -67,7 +69,7 @@ public final class CacheKeeper implements AutoCloseable {
         this.reader = new ChangeReader(schemas, clockSkew, clock);
     }
 
-    /** Applies one batch of changes. After any failure, the next call begins anew from what Redis has stored. */
+    /** Applies the changes that have arrived. After any failure, the next call begins anew from what Redis has stored. */
     public synchronized void follow() throws IOException {
         boolean continues = false;
         try {
@@ -77,7 +79,7 @@ public final class CacheKeeper implements AutoCloseable {
                 term = current;
                 current.seek();
             }
-            continues = current.applyBatch();
+            continues = current.applyBatches();
         } finally {
             if (!continues) {
                 close();
@@ -120,6 +122,7 @@ public final class CacheKeeper implements AutoCloseable {
 
         private int streams;
         private boolean hasTopicGrown;
+        private boolean isBehind;
 
         Term(KeeperProgress progress) {
             this.progress = progress;
@@ -145,9 +148,18 @@ public final class CacheKeeper implements AutoCloseable {
         }
 
         /** Returns whether this term goes on. */
-        boolean applyBatch() throws IOException {
+        boolean applyBatches() throws IOException {
+            boolean continues = applyBatch();
+            for (int batches = 1; continues && isBehind && batches < MAX_BATCHES_PER_CALL; batches++) {
+                continues = applyBatch();
+            }
+            return continues;
+        }
+
+        private boolean applyBatch() throws IOException {
             changes.clear();
             ConsumerRecords<byte[], byte[]> batch = consumer.poll(POLL);
+            isBehind = batch.count() == BATCH;
             for (ConsumerRecord<byte[], byte[]> changed : batch) {
                 String identity = identity(changed);
                 String first = expected.remove(changed.partition());

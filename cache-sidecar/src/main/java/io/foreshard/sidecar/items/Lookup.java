@@ -23,6 +23,9 @@ public final class Lookup extends CompletableFuture<Served> {
     /** Whether the region's cache has kept that beyond its time to live. */
     boolean isStanding;
 
+    /** Whether only the home may answer. */
+    boolean isStrict;
+
     Lookup(Key key, long token, long keepUntilMillis) {
         this.key = key;
         this.token = token;

@@ -102,6 +102,7 @@ public final class ReadPath {
         }
         if (anyStrict) {
             keys.forEach(shadows::demanded);
+            lookups.forEach(lookup -> lookup.isStrict = true);
             askHomes(lookups);
         } else {
             askLocalCache(lookups);
@@ -351,7 +352,7 @@ public final class ReadPath {
     /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */
     private CopyHeader headerOf(Lookup lookup, ItemCopy copy, Tier tier) {
         if (!tier.isCache()) {
-            return lookup.found.isKnown() && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE;
+            return !lookup.isStrict && regional.wouldKeep(copy) ? CopyHeader.KEPT : CopyHeader.NONE;
         }
         boolean isFirst =
                 tier == Tier.REGIONAL_CACHE ? lookup.isStanding : copy.isAwaited() && markRequested(lookup.key);

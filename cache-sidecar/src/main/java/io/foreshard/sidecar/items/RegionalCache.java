@@ -42,7 +42,7 @@ public interface RegionalCache extends AutoCloseable {
     /** Notes a use, after the fills and invalidations that were made before. */
     default void used(Use use) {}
 
-    /** Returns whether this item would get a standing copy while its home is elsewhere. */
+    /** Returns whether this item would get a standing copy while its home is elsewhere. A passing outage makes no difference, since it is no reason to move. */
     default boolean wouldKeep(ItemCopy copy) {
         return false;
     }

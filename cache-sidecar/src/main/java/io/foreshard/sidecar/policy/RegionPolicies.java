@@ -6,10 +6,13 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.sidecar.items.Key;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +28,7 @@ public final class RegionPolicies {
     private final Region region;
     private final ControlGroup controlGroup;
     private final PoliciesInForce policies = new PoliciesInForce();
+    private final CountDownLatch known = new CountDownLatch(1);
     private volatile Consumer<List<String>> onChange = globs -> {};
 
     /** The policies are known and forbid nothing here: true for most regions, and saves looking at each key. */
@@ -84,6 +88,10 @@ public final class RegionPolicies {
         return policies.areKnown();
     }
 
+    public void awaitKnown(Duration timeout) throws InterruptedException {
+        boolean unused = known.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     /** Obeys these policies from now on. */
     public void apply(Collection<OperatorPolicy> all) {
         policies.replaceAll(all);
@@ -99,6 +107,7 @@ public final class RegionPolicies {
                         && policy.pinnedPartition().isEmpty());
         everythingMayBeHere = forbidden.isEmpty(); // before the purge, which removes what was added until now
         onChange.accept(forbidden);
+        known.countDown();
     }
 
     private static String glob(OperatorPolicy policy) {

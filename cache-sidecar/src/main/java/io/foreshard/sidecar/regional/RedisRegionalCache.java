@@ -149,7 +149,7 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public boolean wouldKeep(ItemCopy copy) {
         StandingIndex index = standing;
-        return index != null && index.rule().fits(copy.size()) && index.wants(copy.key());
+        return index != null && index.rule().fits(copy.size());
     }
 
     /** The caller is the event loop that has found the copy. */

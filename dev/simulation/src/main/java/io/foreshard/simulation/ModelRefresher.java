@@ -36,7 +36,10 @@ final class ModelRefresher extends Actor {
     /** A change has left the cache without this item. Rapid changes share a fetch. */
     void dropped(ItemId item) {
         Use use = uses.get(item);
-        if (world.refreshes && use != null && RULE.fetchesAgain(use.atMillis(), use.unreadRefreshes(), nowMillis()) && due.add(item)) {
+        if (world.refreshes
+                && use != null
+                && RULE.fetchesAgain(use.atMillis(), use.unreadRefreshes(), nowMillis())
+                && due.add(item)) {
             uses.put(item, new Use(use.atMillis(), use.unreadRefreshes() + 1));
             afterBetween(0, MAX_DELAY_MICROS, () -> {
                 due.remove(item);

@@ -35,9 +35,9 @@ final class World {
     final boolean handsOverDuringFreeze;
 
     /** Sidecars refresh their copies, except in the search for a bug that has nothing to do with it. */
-final boolean refreshes;
+    final boolean refreshes;
 
-/** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
+    /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
     final List<String> story = new ArrayList<>();
@@ -56,7 +56,8 @@ final boolean refreshes;
         this.endsWithSetback = seed % 5 == 2 && bug.map(Setback.BUGS::contains).orElse(true);
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
-        this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true); this.dice = new Dice(seed);
+        this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
+        this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);
         this.profile = Profile.draw(dice);

@@ -217,9 +217,13 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     /** The answers in a record are those of its whole batch, so they depend on how the accesses were counted together. */
-List<AccessRun> runsWithoutAnswers() { return runs().stream().map(run -> AccessRun.newBuilder(run).setAnswers(null).build()).toList(); }
+    List<AccessRun> runsWithoutAnswers() {
+        return runs().stream()
+                .map(run -> AccessRun.newBuilder(run).setAnswers(null).build())
+                .toList();
+    }
 
-List<AccessAnomaly> anomalies() {
+    List<AccessAnomaly> anomalies() {
         return side(ItemAnalysis.ANOMALIES);
     }
 

@@ -1,8 +1,5 @@
 package io.foreshard.logs;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-
 import io.foreshard.configuration.AccessLogConfiguration.Unit;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
@@ -20,6 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +46,10 @@ public final class LogTime {
             dateAndTime("MMM d, uuuu[','][' @'][' ']['T']"));
 
     /** As milliseconds, such digits would lie in the 27th century. */
-private static final Pattern COMPACT = Pattern.compile("(20[0-9]{2})([01][0-9])([0-3][0-9])([0-2][0-9])([0-5][0-9])([0-5][0-9](?:\\.[0-9]+)?)");
+    private static final Pattern COMPACT =
+            Pattern.compile("(20[0-9]{2})([01][0-9])([0-3][0-9])([0-2][0-9])([0-5][0-9])([0-5][0-9](?:\\.[0-9]+)?)");
 
-private final @Nullable Unit unit;
+    private final @Nullable Unit unit;
     private final List<DateTimeFormatter> formatters;
     private final ZoneId zone;
 
@@ -106,7 +106,8 @@ private final @Nullable Unit unit;
         }
         boolean hasPattern = formatters.size() == 1;
         if (!hasPattern && text.indexOf(':') < 0) {
-            Matcher compact = COMPACT.matcher(text); return unit == null && compact.matches() ? parse(compact.replaceFirst("$1-$2-$3 $4:$5:$6")) : number(text);
+            Matcher compact = COMPACT.matcher(text);
+            return unit == null && compact.matches() ? parse(compact.replaceFirst("$1-$2-$3 $4:$5:$6")) : number(text);
         }
         String bare = hasPattern ? text : plain(text);
         for (int tried = 0; tried < formatters.size(); tried++) {

@@ -54,7 +54,8 @@ final class LogReading {
             String names = files.size() == 1 ? files.get(0).path().toString() : "each of the files";
             throw new IllegalArgumentException((skipped.count() + skipped.files() == 0
                             ? names + " holds no accesses"
-                            : skipped.refusal("no row is an access. If a field was guessed wrongly, give --customer, --time or --region"))
+                            : skipped.refusal(
+                                    "no row is an access. If a field was guessed wrongly, give --customer, --time or --region"))
                     + (skipped.excluded() == 0 ? "" : "\n" + Notes.ofExcluded(skipped.excluded())));
         }
         return new AccessLog(accesses, skipped);

@@ -229,18 +229,18 @@ class UntidyLogsTest {
         assertPrintedInOrder("2,000 accesses");
     }
 
-@Test
-void aDateWithoutPunctuationIsNoNumberOfMilliseconds() throws IOException {
-run(0, "TIMESTAMP,USER_ID,country\n20260101080000.250,ann,DE\n");
-assertPrintedInOrder("at 2026-01-01T08:00:00.250Z");
-}
+    @Test
+    void aDateWithoutPunctuationIsNoNumberOfMilliseconds() throws IOException {
+        run(0, "TIMESTAMP,USER_ID,country\n20260101080000.250,ann,DE\n");
+        assertPrintedInOrder("at 2026-01-01T08:00:00.250Z");
+    }
 
-@Test
-void aFieldThatMostRecordsLackIsNotTakenInSilence() throws IOException {
-run(2, "time,tenant,who,country\n1767254400,x,a,DE\n1767254401,,b,DE\n1767254402,,c,DE\n");
-assertPrintedInOrder("missing from most records", "--customer tenant");
+    @Test
+    void aFieldThatMostRecordsLackIsNotTakenInSilence() throws IOException {
+        run(2, "time,tenant,who,country\n1767254400,x,a,DE\n1767254401,,b,DE\n1767254402,,c,DE\n");
+        assertPrintedInOrder("missing from most records", "--customer tenant");
 
-run(0, table("event_time,country", "1767254400,DE", ",DE", ",DE"));
-assertPrintedInOrder("time: time", "3 accesses");
-}
+        run(0, table("event_time,country", "1767254400,DE", ",DE", ",DE"));
+        assertPrintedInOrder("time: time", "3 accesses");
+    }
 }

@@ -130,11 +130,12 @@ class WhatIfTest {
     @Test
     void aVerdictFromAnHourSaysThatTheLogIsShort() throws IOException {
         List<String> rows = new ArrayList<>(List.of("timestamp_ms,customer_id,region,data_item"));
-        IntStream.range(0, 60).forEach(i -> rows.add((START + i * MINUTE) + (i < 30 ? ",alice,eu-west,profile" : ",alice,us-east,profile")));
+        IntStream.range(0, 60)
+                .forEach(i -> rows.add(
+                        (START + i * MINUTE) + (i < 30 ? ",alice,eu-west,profile" : ",alice,us-east,profile")));
         String log = write("hour.csv", rows).toString();
         assertEquals(0, run(log, "--home=us-east", "--html=" + folder.resolve("page.html")), printed::toString);
-        assertTrue(
-                printed.toString().contains("; but the log covers less than a day.\n"), printed::toString);
+        assertTrue(printed.toString().contains("; but the log covers less than a day.\n"), printed::toString);
     }
 
     @Test
@@ -152,21 +153,22 @@ class WhatIfTest {
         assertEquals(0, run(arguments.toArray(String[]::new)), printed::toString);
         assertTrue(
                 printed.toString().contains("accessLogs:\n  format: csv\n  columns: [at, shop]\n"), printed::toString);
-        assertTrue(
-                printed.toString().contains("\nNot worth it: place each customer once"),
-                printed::toString);
+        assertTrue(printed.toString().contains("\nNot worth it: place each customer once"), printed::toString);
 
         arguments.add("--config=" + followLast);
         assertEquals(0, run(arguments.toArray(String[]::new)), printed::toString);
         JsonNode result = new ObjectMapper().readTree(json.toFile());
         // of 90 accesses from eu-west, only the first still waits: for 82 ms, since the two are 5,450 km apart
-assertEquals("Not worth it: place each customer once, in its usual region. That would have cut the accesses that wait from 90.0 % to 10.0 %. Foreshard with its 1 move leaves 1.0 %.",
+        assertEquals(
+                "Not worth it: place each customer once, in its usual region. That would have cut the accesses that wait from 90.0 % to 10.0 %. Foreshard with its 1 move leaves 1.0 %.",
                 result.at("/verdict/sentence").asText());
         assertEquals(
                 "{\"customer\":\"alice\",\"accesses\":100,\"remote_before\":90,\"remote\":1,\"moves\":1,\"saved_ms\":7298.0}",
                 result.at("/top_customers/0").toString());
         assertEquals(List.of("us-east", "eu-west"), result.at("/example/homes").findValuesAsText("region"));
-        assertEquals(START + 600 * MINUTE + 2000, result.at("/example/homes/1/from_ms").asLong());
+        assertEquals(
+                START + 600 * MINUTE + 2000,
+                result.at("/example/homes/1/from_ms").asLong());
     }
 
     @Test

@@ -24,7 +24,8 @@ class ItemHintsTest {
                 ItemHints item = items.get(i);
                 item.settle(all, now);
                 item.watch(REGION, now, now + 5);
-                claimed[i] += now < 20_000 ? 0 : all.probability(item.group(), 0.9) / 2000; // the first half is for learning
+                claimed[i] +=
+                        now < 20_000 ? 0 : all.probability(item.group(), 0.9) / 2000; // the first half is for learning
                 item.accessed(REGION, random.nextDouble() < truth[i] ? now + 2 : now + 7);
             }
         }

@@ -24,11 +24,15 @@ record CustomerGuess(LogSample sample) {
             "organization_id",
             "organisation_id",
             "org_id",
-            "org", "organization",
+            "org",
+            "organization",
             "workspace_id");
     private static final List<String> USERS = List.of(
             "enduser_id",
-            "user_id", "user_uuid", "user_ids", "principal_email",
+            "user_id",
+            "user_uuid",
+            "user_ids",
+            "principal_email",
             "remote_user",
             "user_name",
             "user",
@@ -71,14 +75,18 @@ record CustomerGuess(LogSample sample) {
                                 field -> ids(field) * 50 >= sample.records().size()))
                 .toList();
         Stream<LogField> users = sample.endingIn(USERS).filter(this::holdsIds);
-        Guess guess =  Guess.among(
+        Guess guess = Guess.among(
                 fullest(inOrder(own.stream(), tenants.stream(), users), this::ids),
                 (better, other) -> !own.contains(better)
                         && (tenants.contains(better) == tenants.contains(other)
                                 || sample.distinct(better).size() == 1)
                         && !groupAlike(better, other));
-boolean isRare = guess.isAnswer() && guess.fields().stream().allMatch(field -> field.pattern() == null && !own.contains(field) && ids(field) * 2 < sample.records().size());
-return isRare ? new Guess(guess.fields(), "The only candidate is missing from most records.") : guess;
+        boolean isRare = guess.isAnswer()
+                && guess.fields().stream()
+                        .allMatch(field -> field.pattern() == null
+                                && !own.contains(field)
+                                && ids(field) * 2 < sample.records().size());
+        return isRare ? new Guess(guess.fields(), "The only candidate is missing from most records.") : guess;
     }
 
     private long ids(LogField field) {

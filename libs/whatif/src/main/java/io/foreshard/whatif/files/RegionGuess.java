@@ -51,7 +51,9 @@ record RegionGuess(
             "remote_host",
             "client",
             "remote_address",
-            "addr_remote", "source_ips", "ip_address",
+            "addr_remote",
+            "source_ips",
+            "ip_address",
             "ip");
     private static final String REGION_IN_TEXT = "\\b((?:us|eu|ap|sa|ca|me|af)-(?:north|south|east|west|central)+)\\b";
 
@@ -79,9 +81,12 @@ record RegionGuess(
 
     Guess guess() {
         RegionNames known = RegionNames.of(regionsOrAreas(), aliases).locatingBy(addresses);
-        // The user's own ranges come before a country in the log, but that was looked up at the time and a database is not.
-Stream<LogField> candidates = addresses.equals(AddressDatabase.NONE) ? inOrder(sample.endingIn(ADDRESSES), sample.endingIn(PLACES)) : inOrder(sample.endingIn(PLACES), sample.endingIn(ADDRESSES));
-List<LogField> places = candidates
+        // The user's own ranges come before a country in the log, but that was looked up at the time and a database is
+        // not.
+        Stream<LogField> candidates = addresses.equals(AddressDatabase.NONE)
+                ? inOrder(sample.endingIn(ADDRESSES), sample.endingIn(PLACES))
+                : inOrder(sample.endingIn(PLACES), sample.endingIn(ADDRESSES));
+        List<LogField> places = candidates
                 .filter(field -> !LogSample.hasWord(field, OF_OTHERS) && holdsRegions(field, known))
                 .toList();
         List<LogField> named = sample.endingIn(List.of("region"))
@@ -122,9 +127,8 @@ List<LogField> places = candidates
         Function<String, Optional<Region>> second = reader(other);
         boolean areBothCountries =
                 Stream.of(better, other).allMatch(field -> Places.Kind.ofField(field.name()) == Places.Kind.COUNTRIES);
-        return areBothNamedRegion || areBothCountries
-                ? sample.disagree(better, other, (one, two) -> !first.apply(one).equals(second.apply(two)))
-                : !varies(better) && varies(other);
+        if (areBothNamedRegion || areBothCountries) { return sample.disagree(better, other, (one, two) -> !first.apply(one).equals(second.apply(two)))
+                ; } return !varies(better) && varies(other);
     }
 
     private boolean varies(LogField field) {

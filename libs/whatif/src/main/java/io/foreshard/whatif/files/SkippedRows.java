@@ -75,7 +75,9 @@ public final class SkippedRows {
 
     /** Explains why a log cannot be replayed at all: these rows, the conclusion, and how to name the format if that is what failed. */
     public String refusal(String conclusion) {
-        return this + (kinds.isEmpty() ? "\n" : "; ") + conclusion
+        return this
+                + (kinds.isEmpty() ? "\n" : "; ")
+                + conclusion
                 + (kinds.containsKey(RejectionReason.UNKNOWN_ENCODING) ? "\n" + FORMAT_HINT : "");
     }
 

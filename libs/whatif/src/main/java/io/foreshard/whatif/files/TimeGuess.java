@@ -42,26 +42,33 @@ record TimeGuess(LogSample sample, LogTime clock) {
             "account",
             "session",
             "signup",
-            "birth", "headers");
+            "birth",
+            "headers");
     private static final long MAX_DIFFERENCE_MILLIS = 60_000;
     private static final int SPREADSHEET_DAY_2000 = 36_526;
 
     /** The time inside an envelope comes first, because the envelope's own is when the shipper read the line. */
     Guess guess(LogSample outer) {
         Predicate<LogField> isInner = field -> !outer.values(field).equals(sample.values(field));
-        Optional<LogField> obvious = fullest(inOrder(
-                        sample.endingIn(TIMES)
-                                .filter(isInner)
-                                .filter(this::holdsTimes)
-                                .filter(TimeGuess::isOfAccess),
-                        sample.named(EVENT_TIMES).filter(this::holdsTimes),
-                        sample.named(TIMES.subList(0, 2)).filter(sample::isUsed),
-                        sample.named(TIMES).filter(this::holdsTimes)), field -> sample.values(field).size()).findFirst();
+        Optional<LogField> obvious = fullest(
+                        inOrder(
+                                sample.endingIn(TIMES)
+                                        .filter(isInner)
+                                        .filter(this::holdsTimes)
+                                        .filter(TimeGuess::isOfAccess),
+                                sample.named(EVENT_TIMES).filter(this::holdsTimes),
+                                sample.named(TIMES.subList(0, 2)).filter(sample::isUsed),
+                                sample.named(TIMES).filter(this::holdsTimes)),
+                        field -> sample.values(field).size())
+                .findFirst();
         return obvious.map(Guess::of).orElseGet(this::byValues);
     }
 
     private Guess byValues() {
-        List<LogField> times = inOrder(sample.endingIn(TIMES), sample.endingIn(List.of("start")), sample.fields().filter(field -> sample.mostly(field, text -> text.contains(":"))))
+        List<LogField> times = inOrder(
+                        sample.endingIn(TIMES),
+                        sample.endingIn(List.of("start")),
+                        sample.fields().filter(field -> sample.mostly(field, text -> text.contains(":"))))
                 .filter(this::holdsTimes)
                 .toList();
         if (times.isEmpty()) {
