@@ -192,7 +192,6 @@ final class SidecarProcess implements Service {
                 new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
         messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
         policies.listen(plane::purge);
-        followPolicies(policies, lease);
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetching.start(messaging, resources, supervisor);
         if (regional instanceof RedisRegionalCache cache
@@ -201,12 +200,12 @@ final class SidecarProcess implements Service {
                     .keeping(cache, messaging, partitions.local().keySet(), watermarks)
                     .electedBy(new Election(etcd, lease, prefetching.keeperName(), name())));
         }
+        listeners = resources.add(
+                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
+        followPolicies(policies, lease);
         publishChanges(map.rule().orElseThrow(), lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
         policies.awaitKnown(POLICIES_AT_START);
-        listeners = resources.add(
-                new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
-
         supervisor.start(
                 Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
         readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));

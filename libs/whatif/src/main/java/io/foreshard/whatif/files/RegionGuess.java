@@ -127,8 +127,11 @@ record RegionGuess(
         Function<String, Optional<Region>> second = reader(other);
         boolean areBothCountries =
                 Stream.of(better, other).allMatch(field -> Places.Kind.ofField(field.name()) == Places.Kind.COUNTRIES);
-        if (areBothNamedRegion || areBothCountries) { return sample.disagree(better, other, (one, two) -> !first.apply(one).equals(second.apply(two)))
-                ; } return !varies(better) && varies(other);
+        if (areBothNamedRegion || areBothCountries) {
+            return sample.disagree(
+                    better, other, (one, two) -> !first.apply(one).equals(second.apply(two)));
+        }
+        return !varies(better) && varies(other);
     }
 
     private boolean varies(LogField field) {
