@@ -53,6 +53,7 @@ public final class AccessMapping {
     private final LogTime times;
     private final LogTime ownTimes;
     private final RegionNames regions;
+    private boolean skipsPlaceholders;
 
     /** @throws IllegalArgumentException if the mapping names no customer, or one of its formats is malformed */
     public AccessMapping(AccessLogConfiguration mapping, RegionNames regions) {
@@ -77,6 +78,12 @@ public final class AccessMapping {
         this.times = new LogTime(mapping.timeFormat(), mapping.timeZone());
         this.ownTimes = new LogTime("auto", mapping.timeZone());
         this.regions = regions;
+    }
+
+    /** Takes NULL, none and the like for no customer. The analyzer does not, since a real customer with such a name would never move. */
+    public AccessMapping skippingPlaceholders() {
+        skipsPlaceholders = true;
+        return this;
     }
 
     /**
@@ -156,7 +163,7 @@ public final class AccessMapping {
     private Decoded<AccessEvent> access(
             Map<String, String> record, Fields fields, LogTime clock, @Nullable Region source) {
         String customer = value(record, fields.customer());
-        if (customer == null || (!fields.equals(OWN) && LogText.isNobody(customer))) {
+        if (customer == null || (skipsPlaceholders && !fields.equals(OWN) && LogText.isNobody(customer))) {
             return missing("customer", fields.customer(), record);
         }
         String item = defaultItem;

@@ -88,7 +88,7 @@ final class AddressRanges implements AddressDatabase {
         if (line.indexOf('\0') >= 0) {
             throw new IOException("it is no text in UTF-8, and its name does not end in .mmdb");
         }
-        if (line.isBlank() || line.startsWith("#")) {
+        if (SEPARATOR.matcher(line).replaceAll("").isBlank() || line.startsWith("#")) {
             return;
         }
         Matcher separator = SEPARATOR.matcher(line);

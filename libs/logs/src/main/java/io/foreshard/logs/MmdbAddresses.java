@@ -32,7 +32,7 @@ final class MmdbAddresses implements AddressDatabase {
         Object record;
         try {
             record = reader.get(address.toInetAddress(), Object.class);
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("the address database " + file + " is damaged: " + e.getMessage(), e);
         }
         boolean isWest = field(record, Number.class, "location.longitude", "longitude")

@@ -55,6 +55,7 @@ public final class RegionNames {
     private final CountryCodes countryCodes = new CountryCodes();
     private final boolean open;
     private AddressDatabase addresses = AddressDatabase.NONE;
+    private String damage = "";
 
     private RegionNames(List<Region> regions, Map<Region, List<String>> aliases, boolean open) {
         this.regions = List.copyOf(regions);
@@ -138,7 +139,7 @@ public final class RegionNames {
             return "the address " + LogText.quoted(value) + " lies in no range of accessLogs.aliases"
                     + (addresses.equals(AddressDatabase.NONE)
                             ? "; set accessLogs.addressDatabase (--addresses in what-if) to " + AddressDatabase.SOURCES
-                            : ", and the address database gives it no country near a region");
+                            : ", and the address database gives it no country near a region" + damage);
         }
         String expected = regions.isEmpty()
                 ? "the name of a region"
@@ -205,7 +206,17 @@ public final class RegionNames {
         boolean wrapped = address.isIPv6() && address.toIPv6().isIPv4Mapped();
         IPAddress bare = wrapped ? address.toIPv4() : address;
         AssociativeTrieNode<?, Region> node = ranges.longestPrefixMatchNode(bare);
-        return node == null ? addresses.find(bare).flatMap(this::ofLocation) : Optional.of(node.getValue());
+        return node == null ? located(bare) : Optional.of(node.getValue());
+    }
+
+    /** A damaged record must not end the analyzer, which would meet the same address again after each restart. */
+    private Optional<Region> located(IPAddress address) {
+        try {
+            return addresses.find(address).flatMap(this::ofLocation);
+        } catch (IllegalArgumentException e) {
+            damage = "; " + e.getMessage();
+            return Optional.empty();
+        }
     }
 
     private Optional<Region> ofLocation(AddressDatabase.Location location) {

@@ -2,6 +2,7 @@ package io.foreshard.logs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
 import java.util.List;
@@ -135,5 +136,15 @@ class RegionNamesTest {
             assertThrows(
                     IllegalArgumentException.class, () -> RegionNames.of(List.of(US, EU), aliases), aliases::toString);
         }
+    }
+
+    @Test
+    void aDamagedAddressDatabaseRejectsTheRecordAndIsNamed() {
+        RegionNames names = RegionNames.of(List.of(new Region("eu-west")), Map.of())
+                .locatingBy(address -> {
+                    throw new IllegalArgumentException("the file is damaged");
+                });
+        assertEquals(Optional.empty(), names.find("192.0.2.1"));
+        assertTrue(names.refusal("192.0.2.1").endsWith("the file is damaged"));
     }
 }

@@ -10,14 +10,15 @@ import java.util.function.Predicate;
  *
  * @param cacheable whether a copy may answer the reads of an item
  * @param timeToLive of a plain copy
+ * @param timeFactor seconds of the log for each second of the caches' clock, as {@code timeScale.factor} has it for a compressed run
  */
-record Caching(Predicate<ItemId> cacheable, Duration timeToLive, StandingRule standing) {
+record Caching(Predicate<ItemId> cacheable, Duration timeToLive, StandingRule standing, double timeFactor) {
 
     private static final StandingRule OFF = new StandingRule(Duration.ZERO, 0, 0);
 
-    static final Caching NONE = new Caching(item -> false, Duration.ZERO, OFF);
+    static final Caching NONE = new Caching(item -> false, Duration.ZERO, OFF, 1);
 
     Caching plain() {
-        return new Caching(cacheable, timeToLive, OFF);
+        return new Caching(cacheable, timeToLive, OFF, timeFactor);
     }
 }

@@ -35,7 +35,7 @@ final class ModelCaches {
         if (!caching.cacheable().test(access.item())) {
             return AnswerCounts.UNKNOWN;
         }
-        long now = access.timestampMillis();
+        long now = Math.round(access.timestampMillis() / caching.timeFactor());
         Copies copies = at(access.item(), home);
         Copy copy = copies.byRegion().computeIfAbsent(access.region(), unseen -> new Copy());
         int far = access.region().equals(home) ? 0 : 1;

@@ -79,7 +79,7 @@ final class ModelOptions {
     }
 
     /** A log with one name for all items may be that of a table group, and in one without writes every copy would last for ever. */
-    Caching caching(AccessLog log, Set<String> tableGroups, boolean isPlain) {
+    Caching caching(AccessLog log, Set<String> tableGroups, double timeFactor, boolean isPlain) {
         boolean areKeys = data != null
                 ? data.equalsIgnoreCase("keys")
                 : !isPlain
@@ -99,7 +99,8 @@ final class ModelOptions {
                 item -> !tableGroups.contains(item.itemId())
                         && (wholeCustomers || !item.itemId().equals(ItemId.WHOLE_CUSTOMER)),
                 cacheTime == null ? shipped.cacheTimeToLive() : DurationText.parse(cacheTime),
-                shipped.standingCopies());
+                shipped.standingCopies(),
+                timeFactor);
     }
 
     List<Double> prices(AccessLog log, boolean hasGivenCost) {

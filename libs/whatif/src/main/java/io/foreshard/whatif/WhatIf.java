@@ -170,7 +170,7 @@ public final class WhatIf implements Callable<Integer> {
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
         Comparison comparison =
                 new Comparison(log, topology(configurations, regions, log), move, assumptions, this::log);
-        Caching caching = model.caching(log, tableGroups(), isPlain());
+        Caching caching = model.caching(log, tableGroups(), timeFactor(), isPlain());
         List<Comparison.Move> moves = plan(comparison, configurations, caching);
         List<Breakdown.Step> steps = comparison.breakdown(caching).steps(moves);
         Gains gains = comparison.gains(moves);
@@ -210,6 +210,14 @@ public final class WhatIf implements Callable<Integer> {
             return Notes.Distances.GIVEN;
         }
         return isPlain() ? Notes.Distances.EQUAL : Notes.Distances.ESTIMATED;
+    }
+
+    private double timeFactor() {
+        return policies.stream()
+                .limit(1)
+                .mapToDouble(file -> ConfigurationDocument.read(file).timeFactor())
+                .findFirst()
+                .orElse(1);
     }
 
     private Set<String> tableGroups() {

@@ -71,13 +71,35 @@ class VerdictTest {
         assertTrue(printed.toString().matches("(?s).*--addresses FILE.*db-ip.com.*"), printed::toString);
 
         String ranges = "--addresses="
-                + Files.writeString(folder.resolve("ranges.csv"), "192.0.2.0/24,US\n203.0.113.0/24,JP\n");
+                + Files.writeString(folder.resolve("ranges.csv"), "192.0.2.0/24,US\n,\n203.0.113.0/24,JP\n");
         JsonNode answer = answer(log, ranges);
         assertEquals("[\"us-east\"]", answer.path("regions").toString());
         assertEquals(
                 400, answer.path("accesses").asInt() + answer.path("excluded").asInt());
         assertEquals(
                 400, answer(log, ranges, "--count-refused").path("accesses").asInt());
+    }
+
+    @Test
+    void inACompressedRunARefreshTakesMinutesOfTheLog() throws IOException {
+        Path log = Files.writeString(folder.resolve("log.csv"), """
+                time,customer,item,region,operation
+                2026-01-05T10:00:00Z,ann,cart,us-east,WRITE
+                2026-01-05T10:01:00Z,ann,cart,us-east,WRITE
+                2026-01-05T11:00:00Z,ann,cart,eu-west,READ
+                2026-01-05T12:00:00Z,ann,cart,us-east,WRITE
+                2026-01-05T12:01:00Z,ann,cart,eu-west,READ
+                """);
+        Path compressed = Files.writeString(folder.resolve("fast.yaml"), "timeScale: {factor: 1920}");
+        String withStandingCopies = "/steps/3/waiting_share";
+        assertEquals(
+                0.2,
+                answer(log.toString(), "--data=keys").at(withStandingCopies).asDouble());
+        assertEquals(
+                0.4,
+                answer(log.toString(), "--data=keys", "--config=" + compressed)
+                        .at(withStandingCopies)
+                        .asDouble());
     }
 
     @Test

@@ -111,6 +111,12 @@ public final class ConfigurationDocument {
                 : List.of();
     }
 
+    /** Returns {@code timeScale.factor} of a file that may be incomplete, or 1 if it has no valid one. */
+    public double timeFactor() {
+        String text = root.get("timeScale") instanceof Map<?, ?> scale ? String.valueOf(scale.get("factor")) : "";
+        return text.matches("[1-9][0-9]*(\\.[0-9]+)?") ? Double.parseDouble(text) : 1;
+    }
+
     /** Replaces the section {@code accessLogs}. */
     public ConfigurationDocument set(AccessLogConfiguration mapping) {
         root.remove(AccessLogConfiguration.SECTION);

@@ -128,9 +128,7 @@ public final class LogFiles implements Closeable {
         }
         kind.files().add(file);
         kind.names().addAll(names);
-        if (kind.sample().size() < SAMPLE) {
-            kind.sample().addAll(records);
-        }
+        records.stream().limit(kind.sample().size() < SAMPLE ? count : 1).forEach(kind.sample()::add);
     }
 
     private void readWithoutRecords(Kind kind) throws IOException {
@@ -166,7 +164,7 @@ public final class LogFiles implements Closeable {
         }
         onMapping.accept(completed);
         RegionNames regions = guess.regionNames();
-        AccessMapping mapping = new AccessMapping(completed, regions);
+        AccessMapping mapping = new AccessMapping(completed, regions).skippingPlaceholders();
         for (LogFile file : kind.files()) {
             readRows(
                     file,
