@@ -118,10 +118,13 @@ final class TablesAndPolicy implements AutoCloseable {
         return customers.stream().map(customer -> map.locate(customer).home()).toList();
     }
 
-    /** Stops the purchases and returns all that went wrong. No migration may be under way any more. */
-    List<Violation> end() throws InterruptedException {
+    void stopShop() throws InterruptedException {
         shop.stop();
         progress.log(shop.purchases() + " purchases in the shop");
+    }
+
+    /** Returns all that went wrong. The shop has stopped, and no migration may be under way any more. */
+    List<Violation> end() throws InterruptedException {
         installBothReleases();
         violations.addAll(shop.check());
         violations.addAll(residency.end());

@@ -70,19 +70,22 @@ final class UpgradeRun {
                         stack.configuration(), Topic.MOBILITY_SCORES, MobilityScore.class, scores::onScore)) {
             if (!from.hasTablesAndPolicies()) {
                 load.start(CLIENTS, seed);
-                return upgradeAndReturn(load, () -> {});
+                upgradeAndReturn(load, () -> {});
+                return load.end(STALENESS_BOUND).with(violations);
             }
             try (TablesAndPolicy tables = new TablesAndPolicy(stack, load, seed, progress)) {
                 tables.setPolicy();
                 load.start(CLIENTS, seed);
                 tables.startShop();
-                return upgradeAndReturn(load, tables::reinstall).with(tables.end());
+                upgradeAndReturn(load, tables::reinstall);
+                tables.stopShop();
+                return load.end(STALENESS_BOUND).with(violations).with(tables.end());
             }
         }
     }
 
     /** @param afterChange runs each time when all processes are of one release again */
-    private LoadResult upgradeAndReturn(CheckedLoad load, Step afterChange) throws IOException, InterruptedException {
+    private void upgradeAndReturn(CheckedLoad load, Step afterChange) throws InterruptedException {
         List<String> services = stack.services();
         List<String> sidecarsFirst = new ArrayList<>(services);
         Collections.reverse(sidecarsFirst);
@@ -105,7 +108,6 @@ final class UpgradeRun {
 
         requireStamps();
         violations.addAll(scores.violations());
-        return load.end(STALENESS_BOUND).with(violations);
     }
 
     private void requireStamps() {
