@@ -34,9 +34,10 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     private ForeshardDataSource(Builder builder) {
         this.withoutCustomer = builder.withoutCustomer;
+        Homes homes = new Homes(builder.sidecar, builder.group);
         this.shared = new Shared(
-                new Homes(builder.sidecar, builder.group),
-                new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool)::of),
+                homes,
+                new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool, homes)),
                 builder.reportAccesses ? Optional.of(new AccessReports(builder.sidecar)) : Optional.empty(),
                 builder.maximumWait,
                 new ScopeMismatches(builder.strictScopes));

@@ -98,6 +98,22 @@ final class Homes implements AutoCloseable {
         trustedIncarnations.put(location.server(), incarnation);
     }
 
+    /** Returns the certificates of the partition's private authority in PEM. There are none if it has none, or if the sidecar's release does not say. */
+    List<String> authoritiesOf(Location location) throws SQLException {
+        try {
+            return call(new String[] {"FORESHARD.AUTHORITY", location.partition()});
+        } catch (IOException e) {
+            if (e instanceof SidecarConnection.ErrorReply reply && !reply.code().equals("TRYAGAIN")) {
+                return List.of();
+            }
+            throw new SQLTransientConnectionException(
+                    "the sidecar does not say who signs the certificate of " + location.partition() + ": "
+                            + e.getMessage(),
+                    "08001",
+                    e);
+        }
+    }
+
     private Location keep(String customer, Location home) {
         known.put(customer, home);
         partitions.put(home.partition(), home);

@@ -3,7 +3,9 @@ package io.foreshard.jdbc;
 import com.zaxxer.hikari.HikariConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -25,19 +27,22 @@ final class PoolSettings {
     private final @Nullable String password;
     private final Duration maximumWait;
     private final BiConsumer<Home, HikariConfig> changes;
+    private final Homes homes;
 
     PoolSettings(
             @Nullable String user,
             @Nullable String password,
             Duration maximumWait,
-            BiConsumer<Home, HikariConfig> changes) {
+            BiConsumer<Home, HikariConfig> changes,
+            Homes homes) {
+        this.homes = homes;
         this.user = user;
         this.password = password;
         this.maximumWait = maximumWait;
         this.changes = changes;
     }
 
-    HikariConfig of(Location location) {
+    HikariConfig of(Location location) throws SQLException {
         Home home = location.home();
         HikariConfig config = new HikariConfig();
         config.setPoolName("foreshard-" + home.partition());
@@ -56,7 +61,7 @@ final class PoolSettings {
             // An address that the application has put in place of the partition's, such as a pooler's, has TLS settings
             // of its own.
             if (location.tls() && String.valueOf(config.getJdbcUrl()).contains(addressOf(home))) {
-                addTls(config);
+                addTls(config, location);
             }
         }
         return config;
@@ -77,8 +82,8 @@ final class PoolSettings {
         properties.putIfAbsent("hostRecheckSeconds", "1"); // how long a standby is taken for one
     }
 
-    /** The JVM's authorities are trusted, as in the services, unless the application has set up the driver's own files. */
-    private static void addTls(HikariConfig config) {
+    /** The authorities of the services are trusted, unless the application has set up the driver's own files. */
+    private void addTls(HikariConfig config, Location location) throws SQLException {
         Properties properties = config.getDataSourceProperties();
         boolean ownSettings = Stream.of("sslmode", "sslrootcert", "sslcert", "sslkey", "sslfactory")
                 .anyMatch(name ->
@@ -87,7 +92,13 @@ final class PoolSettings {
                 .anyMatch(name -> Files.exists(Path.of(System.getProperty("user.home"), ".postgresql", name)));
         properties.putIfAbsent("sslmode", "verify-full");
         if (!ownSettings && !ownFiles) {
-            properties.put("sslfactory", DefaultJavaSSLFactory.class.getName());
+            List<String> authorities = homes.authoritiesOf(location);
+            if (authorities.isEmpty()) {
+                properties.put("sslfactory", DefaultJavaSSLFactory.class.getName());
+            } else {
+                properties.put("sslfactory", PrivateAuthority.class.getName());
+                properties.put(PrivateAuthority.CERTIFICATES, String.join("\n", authorities));
+            }
         }
     }
 }

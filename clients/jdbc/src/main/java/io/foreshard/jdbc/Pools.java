@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 
 /** A connection pool for each partition, opened when it is first needed. Thread-safe. */
 final class Pools implements AutoCloseable {
@@ -18,18 +17,21 @@ final class Pools implements AutoCloseable {
      */
     private static final long BORROW_MILLIS = 500;
 
-    private final Function<Location, HikariConfig> configuration;
+    private final PoolSettings configuration;
     private final Map<String, HikariDataSource> pools = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    Pools(Function<Location, HikariConfig> configuration) {
+    Pools(PoolSettings configuration) {
         this.configuration = configuration;
     }
 
     Session borrow(Location location) throws SQLException {
         checkOpen();
-        HikariDataSource source =
-                pools.computeIfAbsent(location.server(), server -> new HikariDataSource(configuration.apply(location)));
+        HikariDataSource source = pools.get(location.server());
+        if (source == null) {
+            HikariConfig config = configuration.of(location);
+            source = pools.computeIfAbsent(location.server(), server -> new HikariDataSource(config));
+        }
         checkOpen();
         HikariPool pool = (HikariPool) source.getHikariPoolMXBean();
         Connection connection;

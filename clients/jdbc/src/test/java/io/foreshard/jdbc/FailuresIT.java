@@ -11,6 +11,7 @@ import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.SelfSigned;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -197,8 +198,13 @@ class FailuresIT {
             assertEquals("t", query(trusting, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"));
             SQLException refused = assertThrows(SQLException.class, () -> query(hasty, ownId));
             assertTrue(refused.toString().contains("SSL error"), refused::toString);
+            partitions.map.authority = Files.readString(certificate);
+            try (ForeshardDataSource unchanged = partitions.builder().build()) {
+                assertEquals("t", query(unchanged, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"));
+            }
         } finally {
             partitions.map.sslMode = null;
+            partitions.map.authority = null;
             partitions.eu.execute("ALTER SYSTEM RESET ssl;\nSELECT pg_reload_conf();");
         }
     }

@@ -27,6 +27,9 @@ final class HomeServer implements AutoCloseable {
     /** Null for a sidecar of the releases that did not report it. */
     volatile @Nullable String sslMode;
 
+    /** In PEM; null for a sidecar of the releases that did not report it. */
+    volatile @Nullable String authority;
+
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
     HomeServer() throws IOException {
@@ -82,6 +85,10 @@ final class HomeServer implements AutoCloseable {
             accesses.computeIfAbsent(command.get(1) + " " + command.get(2), key -> new AtomicInteger())
                     .incrementAndGet();
             return "+OK\r\n";
+        }
+        String pem = authority;
+        if (command.get(0).equals("FORESHARD.AUTHORITY") && pem != null) {
+            return "*1\r\n$" + pem.length() + "\r\n" + pem + "\r\n";
         }
         Home home = homes.get(command.get(1));
         if (home == null) {
