@@ -30,8 +30,6 @@ import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ClockWatch;
-import io.foreshard.partitions.ConfiguredPartitions;
-import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.ProbeResult;
 import io.foreshard.runtime.Resources;
@@ -71,7 +69,6 @@ import io.foreshard.workflows.policies.PolicyTopic;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -206,6 +203,7 @@ final class SidecarProcess implements Service {
         publishChanges(map.rule().orElseThrow(), lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
         policies.awaitKnown(POLICIES_AT_START);
+        listeners.server().acceptClients();
         supervisor.start(
                 Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
         readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));
@@ -291,7 +289,7 @@ final class SidecarProcess implements Service {
         KeySpace keys = new KeySpace(rules, configuration.tables().keySet(), keyRules::holds);
         HomeCommands.Report report = (key, write, home, micros) ->
                 metrics.reported(key, write, plane.homes().tierOf(home.partition()), micros);
-        return new HomeCommands(keys, homes, partitions, spellings()::of, signUps(policies, homes), report);
+        return new HomeCommands(keys, homes, partitions, partitions.spellings()::of, signUps(policies, homes), report);
     }
 
     private String info(List<String> sections) {
@@ -305,14 +303,6 @@ final class SidecarProcess implements Service {
                 policies,
                 new SignUps(configuration, etcd, stores),
                 new TableSignUps.Moves(messaging::requestMigration, homes)));
-    }
-
-    private CustomerSpellings spellings() {
-        var nearestFirst = configuration.partitions().values().stream()
-                .sorted(Comparator.comparingDouble(partition -> topology.roundTripMillis(region, partition.region())))
-                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
-                .toList();
-        return resources.add(new CustomerSpellings(configuration.tables().keySet(), nearestFirst));
     }
 
     private FirstHomes firstHomes() {

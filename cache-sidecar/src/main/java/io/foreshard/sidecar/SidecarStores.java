@@ -7,25 +7,46 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.tables.CustomerLookUps;
+import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.workflows.recovery.StoreGuard;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** The stores of all partitions as one sidecar reaches them, each behind its guard. Thread-safe. */
 final class SidecarStores implements HomeCommands.Partitions {
+
+    /** The file may also hold a private key, which must not leave. */
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
 
     private final Map<PartitionId, StoreGuard> guards = new TreeMap<>();
     private final Map<PartitionId, AsyncPartitionStore> all = new TreeMap<>();
     private final Map<PartitionId, PartitionStore> local = new HashMap<>();
     private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
+
+    private final Map<PartitionId, Path> authorities = new HashMap<>();
+    private final CustomerLookUps lookUps;
+    private final CustomerSpellings spellings;
 
     SidecarStores(
             ForeshardConfiguration configuration,
@@ -33,6 +54,13 @@ final class SidecarStores implements HomeCommands.Partitions {
             EtcdClient etcd,
             Resources resources,
             Supervisor supervisor) {
+        Topology topology = configuration.toTopology();
+        var nearestFirst = configuration.partitions().values().stream()
+                .sorted(Comparator.comparingDouble(partition -> topology.roundTripMillis(region, partition.region())))
+                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
+                .toList();
+        spellings = resources.add(new CustomerSpellings(configuration.tables().keySet(), nearestFirst));
+        lookUps = resources.add(new CustomerLookUps(configuration.tables(), nearestFirst));
         configuration.partitions().forEach((id, partition) -> {
             StoreGuard guard = resources.add(
                     new StoreGuard(partition, ConfiguredPartitions.options(configuration, partition, region), etcd));
@@ -42,6 +70,7 @@ final class SidecarStores implements HomeCommands.Partitions {
             if (partition.region().equals(region)) {
                 local.put(id, guard.store());
             }
+            partition.tls().caFile().ifPresent(file -> authorities.put(id, Path.of(file)));
             Endpoint at = partition.endpointFrom(region);
             addresses.put(
                     id,
@@ -75,5 +104,30 @@ final class SidecarStores implements HomeCommands.Partitions {
     @Override
     public Optional<String> objectionTo(PartitionId partition, String incarnation) {
         return Optional.ofNullable(guards.get(partition)).flatMap(guard -> guard.objectionTo(incarnation));
+    }
+
+    @Override
+    public List<String> authoritiesOf(PartitionId partition) {
+        Path file = authorities.get(partition);
+        try {
+            return file == null
+                    ? List.of()
+                    : CERTIFICATE
+                            .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .results()
+                            .map(MatchResult::group)
+                            .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
+        return lookUps.find(query, isAboutToCreate);
+    }
+
+    CustomerSpellings spellings() {
+        return spellings;
     }
 }

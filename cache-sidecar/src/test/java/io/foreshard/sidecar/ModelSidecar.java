@@ -129,6 +129,7 @@ final class ModelSidecar implements AutoCloseable {
                 RequestLog.NONE,
                 loops,
                 clock);
+        listeners.server().acceptClients();
     }
 
     /** Another sidecar on the same stores, whose clock differs from theirs. */

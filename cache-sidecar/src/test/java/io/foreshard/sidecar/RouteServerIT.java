@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -174,16 +175,28 @@ class RouteServerIT implements HomeMap {
         assertEquals(200, answer.status());
         assertEquals(
                 Map.of(
-                        "content-length", "0",
-                        "cache-control", "no-store",
-                        "Foreshard-Partition", "eu-1",
-                        "Foreshard-Epoch", "3",
-                        "Foreshard-Region", "eu-west",
-                        "Foreshard-Host", "::1",
-                        "Foreshard-Port", "5432",
-                        "Foreshard-Database", "b%C3%BCcher%201",
-                        "Foreshard-Sslmode", "verify-full"),
-                answer.headers());
+                        "content-length",
+                        "0",
+                        "Foreshard-Partition",
+                        "eu-1",
+                        "Foreshard-Epoch",
+                        "3",
+                        "Foreshard-Customer",
+                        "42",
+                        "Foreshard-Found",
+                        "true",
+                        "Foreshard-Region",
+                        "eu-west",
+                        "Foreshard-Host",
+                        "::1",
+                        "Foreshard-Port",
+                        "5432",
+                        "Foreshard-Database",
+                        "b%C3%BCcher%201",
+                        "Foreshard-Sslmode",
+                        "verify-full"),
+                Maps.filterKeys(answer.headers(), name -> !name.equals("cache-control")));
+        assertEquals("no-store", answer.headers().get("cache-control"));
         assertEquals(200, nginx.call(ROUTE, CUSTOMER, "Foreshard-Method: HEAD").status());
         assertEquals(List.of("42:shop WRITE", "42:shop READ"), accesses);
     }

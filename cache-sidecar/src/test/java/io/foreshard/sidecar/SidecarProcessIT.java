@@ -264,12 +264,13 @@ class SidecarProcessIT {
                 .set("partitions.us-2.tls.enabled", true)
                 .set("tables.accounts.key", "id")
                 .set("tables.accounts.tables", List.of("accounts"))
+                .set("tables.accounts.lookUps", List.of("accounts.id"))
                 .set("tables.devices.key", "id")
                 .set("tables.devices.tables", List.of("devices"))
                 .toConfiguration(Map.of());
         installGroups(
                 configuration,
-                "CREATE TABLE accounts (id bigint PRIMARY KEY); CREATE TABLE devices (id uuid PRIMARY KEY)");
+                "CREATE TABLE accounts (id bigint PRIMARY KEY); CREATE TABLE devices (id uuid PRIMARY KEY); INSERT INTO accounts VALUES (9)");
         try (EtcdClient etcd = EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), SidecarWorld.EU))) {
             ShardMap map = new ShardMap(etcd);
             map.add(
@@ -290,6 +291,21 @@ class SidecarProcessIT {
                         SOON,
                         () -> connection.call("FORESHARD.HOME", key).equals(home));
             }
+            await(
+                    "a look-up",
+                    SOON,
+                    () -> connection
+                            .call("FORESHARD.FIND", "accounts.id:accounts", "09")
+                            .equals(bulk("9")));
+            assertTrue(
+                    connection
+                            .call("FORESHARD.FIND", "accounts.id:accounts", "8")
+                            .startsWith("-UNAVAILABLE"),
+                    "us-2 is away");
+            assertTrue(connection
+                    .call("FORESHARD.FIND", "accounts.name:accounts", "8")
+                    .startsWith("-ERR expected a column"));
+            assertEquals("*0\r\n", connection.call("FORESHARD.AUTHORITY", "us-2"));
             assertTrue(get(http, "/v1/home/04:accounts").contains("us-2"));
             assertTrue(
                     connection.call("FORESHARD.HOME", "04:cart").contains(bulk("eu-1")), "an item is no table group");

@@ -29,6 +29,7 @@ import io.foreshard.executor.residency.PolicyEnforcer;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
 import io.foreshard.runtime.TaskState;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
@@ -46,6 +47,7 @@ final class StartUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartUp.class);
     private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SET_ASIDE_EVERY = Duration.ofMillis(500);
     private static final Duration INTAKE_END = Duration.ofSeconds(3);
 
     private final Supervisor supervisor;
@@ -145,6 +147,11 @@ final class StartUp {
                             id, tables, homes, obeyed::all, session::rule, enforcing, supervisor.ticker());
                     obeyed.watch(fences);
                     supervisor.start(fences.task());
+                    supervisor.start(Task.every("set-aside-" + id, SET_ASIDE_EVERY, tables::setOldCopiesAside)
+                            .when(() -> session.rule()
+                                    .filter(rule -> !rule.tableGroups().isEmpty())
+                                    .isPresent())
+                            .failureMeans("old copies stay in the application's tables"));
                 }));
         var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(configuration, engine.stores(), session::controls, inForce);

@@ -367,7 +367,9 @@ class LastCopyIT {
     private static long orders(PostgresServer server, int customer) {
         try (Connection connection = DriverManager.getConnection(server.jdbcUrl(), server.user(), server.password());
                 Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT count(*) FROM orders WHERE customer_id = " + customer)) {
+                ResultSet row = statement.executeQuery(
+                        "SELECT count(*) FROM (SELECT customer_id FROM orders UNION ALL SELECT customer::bigint FROM foreshard_tables.old_row) r WHERE customer_id = "
+                                + customer)) {
             row.next();
             return row.getLong(1);
         } catch (SQLException e) {

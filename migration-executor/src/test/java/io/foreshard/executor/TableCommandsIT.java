@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -148,6 +149,9 @@ class TableCommandsIT {
             assertEquals(0, executor.frozen());
             assertThatUnreadableRowsAreNotTakenForNoData();
         }
+        Outcome setUp = run("tables", "set-up", "shop", "--partition", "eu-1");
+        assertEquals(0, setUp.code(), setUp.out() + setUp.err());
+        assertFalse(run("tables", "check", "shop").out().contains("CREATE INDEX"));
         assertThatAnInstallationOutlastsATransaction();
         assertThatASilentPartitionIsUnknown();
     }

@@ -6,23 +6,31 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.partitions.tables.CustomerLookUps;
+import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * For applications that access the partitions themselves: FORESHARD.SIGNUP gives a new customer a home, FORESHARD.HOME says where an
  * item's home is, and FORESHARD.ACCESS logs what they did there. All take every spelling of a table group's customer for the same customer. Thread-safe.
  */
 public final class HomeCommands {
+
+    private static final LimitedLog LOOK_UP_FAILURES =
+            LimitedLog.oncePer(Duration.ofSeconds(10), LoggerFactory.getLogger(HomeCommands.class));
 
     private final KeySpace keys;
     private final HomeMap map;
@@ -46,6 +54,16 @@ public final class HomeCommands {
         /** Returns why an application should not use the server that it has reached, as the rest of a sentence that begins with the partition. */
         default Optional<String> objectionTo(PartitionId partition, String incarnation) {
             return Optional.empty();
+        }
+
+        /** Returns the certificates of the partition's private authority in PEM, or none if the usual authorities are trusted. */
+        default List<String> authoritiesOf(PartitionId partition) {
+            return List.of();
+        }
+
+        /** See {@link CustomerLookUps#find}. */
+        default CompletableFuture<Optional<String>> find(CustomerLookUps.Query query, boolean isAboutToCreate) {
+            throw new IllegalArgumentException("no table group has lookUps");
         }
     }
 
@@ -109,11 +127,13 @@ public final class HomeCommands {
     }
 
     /** As {@link #locate} or {@link #signUp}, for a request that a proxy is about to forward. Its first attempt is logged, without a latency. */
-    CompletableFuture<Map<String, Object>> route(Routes.Question question) {
-        return spelling.of(question.item())
+    CompletableFuture<Map<String, Object>> route(ItemId item, Routes.Question question) {
+        return spelling.of(item)
                 .thenCompose(spelled -> (question.signUp() ? firstHome(spelled) : homeOf(spelled, 0))
                         .thenApply(home -> {
                             Map<String, Object> fields = describe(home);
+                            fields.put("customer", spelled.customerId());
+                            fields.put("found", true);
                             if (question.attempt() == 1) {
                                 report.accessed(Key.of(spelled), question.write(), home, 0);
                             }
@@ -186,13 +206,50 @@ public final class HomeCommands {
         return new Plan.Inquiry(() -> locate(item, minEpoch).thenApply(HomeCommands::pairs));
     }
 
-    Plan server(Arguments arguments) throws CommandException {
-        PartitionId partition;
+    CompletableFuture<Optional<String>> customerOf(CustomerLookUps.Query query, boolean isAboutToCreate) {
+        return partitions.find(query, isAboutToCreate).exceptionally(failure -> {
+            LOOK_UP_FAILURES.warn(
+                    "a value of {} could not be looked up: {}", query, String.valueOf(failure.getMessage()));
+            throw HomeException.notLookedUp();
+        });
+    }
+
+    Plan find(Arguments arguments) throws CommandException {
+        ItemId column = KeyRules.spelledBy(arguments.bytes(1).array())
+                .orElseThrow(() -> new CommandException("ERR expected table.column:tableGroup"));
+        var query = new CustomerLookUps.Query(
+                column.itemId(), column.customerId(), arguments.bytes(2).utf8());
+        return new Plan.Inquiry(() -> {
+            try {
+                return customerOf(query, false)
+                        .thenApply(
+                                customer -> customer.<Reply>map(Reply.Bulk::of).orElse(Reply.NULL));
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.failedFuture(HomeException.refused(String.valueOf(e.getMessage())));
+            }
+        });
+    }
+
+    Plan authority(Arguments arguments) throws CommandException {
         try {
-            partition = new PartitionId(arguments.bytes(1).utf8());
+            return new Plan.Answer(new Reply.Array(partitions.authoritiesOf(partition(arguments)).stream()
+                    .<Reply>map(Reply.Bulk::of)
+                    .toList()));
+        } catch (UncheckedIOException e) {
+            throw new CommandException("TRYAGAIN the partition's tls.caFile cannot be read");
+        }
+    }
+
+    private static PartitionId partition(Arguments arguments) throws CommandException {
+        try {
+            return new PartitionId(arguments.bytes(1).utf8());
         } catch (IllegalArgumentException e) {
             throw new CommandException("ERR expected the name of a partition");
         }
+    }
+
+    Plan server(Arguments arguments) throws CommandException {
+        PartitionId partition = partition(arguments);
         Optional<String> objection =
                 partitions.objectionTo(partition, arguments.bytes(2).utf8());
         if (objection.isPresent()) {

@@ -58,6 +58,12 @@ public final class HomeException extends RuntimeException {
         return new HomeException(Routing.Reason.MOVING, "TRYAGAIN the customer is being erased");
     }
 
+    /** For a look-up that has not heard from every partition. */
+    public static HomeException notLookedUp() {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE, "UNAVAILABLE the value could not be looked up; see the sidecar's log");
+    }
+
     public Routing.Reason reason() {
         return reason;
     }

@@ -88,10 +88,16 @@ public final class RespServer implements AutoCloseable {
         this.listening = listen(own, loops);
     }
 
+    /** Until this is called, the port is bound and clients wait in its backlog. */
+    public void acceptClients() {
+        listening.config().setAutoRead(true);
+    }
+
     private Channel listen(SidecarConfiguration own, EventLoops loops) {
         var bound = loops.serving(new ServerBootstrap())
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)

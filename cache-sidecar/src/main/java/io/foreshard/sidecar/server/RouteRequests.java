@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.partitions.tables.CustomerLookUps;
 import io.foreshard.sidecar.command.Routes;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -26,6 +27,8 @@ final class RouteRequests {
     static final String PATH = "/v1/route/";
 
     private static final String CUSTOMER = "Foreshard-Customer";
+    private static final String LOOK_UP = "Foreshard-Look-Up";
+    private static final String VALUE = "Foreshard-Value";
     private static final String METHOD = "Foreshard-Method";
     private static final String ATTEMPT = "Foreshard-Attempt";
     private static final String SIGN_UP = "Foreshard-Sign-Up";
@@ -45,8 +48,11 @@ final class RouteRequests {
         if (!group.lookingAt()) {
             throw new IllegalArgumentException("expected the path " + PATH + "TABLE_GROUP");
         }
-        String customer = header(request, CUSTOMER)
-                .orElseThrow(() -> new IllegalArgumentException("expected the customer in the header " + CUSTOMER));
+        Optional<String> customer = header(request, CUSTOMER);
+        Optional<String> column = header(request, LOOK_UP);
+        if (customer.isEmpty() && column.isEmpty()) {
+            throw new IllegalArgumentException("expected the customer in the header " + CUSTOMER + ", or " + LOOK_UP);
+        }
         String attempt = header(request, ATTEMPT).orElse("1");
         if (!NUMBER.matcher(attempt).matches()) {
             throw new IllegalArgumentException(ATTEMPT + ": expected a number from 1 to 999");
@@ -56,10 +62,22 @@ final class RouteRequests {
             throw new IllegalArgumentException(SIGN_UP + ": expected true or false");
         }
         return new Routes.Question(
-                new ItemId(decoded(customer), group.group(1)),
+                customer.map(id -> new ItemId(decoded(id), group.group(1))).orElse(null),
+                column.map(name -> new CustomerLookUps.Query(group.group(1), name, value(request)))
+                        .orElse(null),
                 !READS.contains(header(request, METHOD).orElse(request.method().name())),
                 Integer.parseInt(attempt),
                 signUp.equals("true"));
+    }
+
+    /** A client chooses the value, so one that is no text is merely unknown. */
+    private static String value(HttpRequest request) {
+        String encoded = header(request, VALUE).orElse("");
+        try {
+            return decoded(encoded);
+        } catch (IllegalArgumentException noText) {
+            return "";
+        }
     }
 
     /** A header that comes twice may be the proxy's and a client's, and nothing says which is which. */

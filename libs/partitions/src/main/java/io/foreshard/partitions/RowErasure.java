@@ -3,6 +3,7 @@ package io.foreshard.partitions;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -42,4 +43,7 @@ public interface RowErasure {
      * @return whether it is so now
      */
     boolean open(ItemId item, long closedAt, Home home);
+
+    /** The tables outside all groups that have the customer in the group's key column. An erasure does not touch them. */
+    List<String> otherTablesNaming(ItemId item);
 }

@@ -66,4 +66,7 @@ public interface TableCustomers {
 
     /** An estimate of the bytes in the rows of all groups, which may be some seconds old. */
     long bytes();
+
+    /** Takes the rows of customers who have left out of the application's tables. It deletes nothing, and several processes may call it at once. */
+    void setOldCopiesAside();
 }

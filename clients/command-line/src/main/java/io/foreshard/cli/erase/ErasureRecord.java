@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param known whether a store or the shard map knew the customer
  * @param interruptedRunAt when an earlier run began that did not end; what it had erased is not counted here
  * @param unconfirmed the jobs that have not answered, and may still have state of the customer
+ * @param tablesWithRows the tables outside the groups in which rows of the customer were seen, and stay
  */
 public record ErasureRecord(
         String customer,
@@ -24,7 +25,8 @@ public record ErasureRecord(
         List<Erased> erased,
         List<Expiring> expires,
         List<Staying> stays,
-        List<String> unconfirmed) {
+        List<String> unconfirmed,
+        List<String> tablesWithRows) {
 
     /** @param what a plural noun */
     public record Erased(String place, String what, long count) {}
@@ -42,7 +44,10 @@ public record ErasureRecord(
     public record Staying(String place, String what, String why) {}
 
     void print(PrintWriter out) {
-        out.println("Customer " + VisibleText.of(customer) + " was erased between " + startedAt + " and " + finishedAt
+        String outcome = tablesWithRows.isEmpty()
+                ? " was erased"
+                : " still has rows in " + String.join(", ", tablesWithRows) + ". Its other data was deleted";
+        out.println("Customer " + VisibleText.of(customer + outcome) + " between " + startedAt + " and " + finishedAt
                 + "." + (known ? "" : " No store knew that id."));
         if (interruptedRunAt != null) {
             out.println("This completes a run of " + interruptedRunAt + ", whose counts are not included.");

@@ -184,7 +184,11 @@ final class RecordWriter {
                 List.copyOf(erased),
                 List.copyOf(expires),
                 List.copyOf(stays),
-                List.copyOf(unconfirmed));
+                List.copyOf(unconfirmed),
+                plan.stayingRows().values().stream()
+                        .flatMap(Set::stream)
+                        .distinct()
+                        .toList());
     }
 
     private void topics(Map<String, Optional<Duration>> retention, Instant now) {
@@ -207,6 +211,11 @@ final class RecordWriter {
     }
 
     private void tablesLeft() {
+        plan.stayingRows()
+                .forEach((partition, tables) -> stays.add(new Staying(
+                        partition.name(),
+                        "the customer's rows in " + String.join(", ", tables),
+                        "they are in no table group; delete them yourself")));
         plan.otherSpellings()
                 .forEach(rows -> stays.add(new Staying(
                         "tables",

@@ -13,6 +13,7 @@ import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.VisibleText;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -37,8 +38,50 @@ abstract class OwnerCommand extends DeploymentCommand {
                 deployment, group, deployment.configuration().partitions().keySet(), work);
     }
 
-    /** Separates a sequence and prints the result. */
-    void separate(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> partitions) {
+    String groupName() {
+        return group;
+    }
+
+    /** Separates the sequences that collide, or only prints the statements, and warns of those that it has to leave. */
+    void separateSequences(OptionalInt step, boolean dryRun) {
+        withPartitions(partitions -> {
+            List<SequenceSeparation> plan = SequenceSeparation.plan(partitions, step);
+            plan.forEach(OwnerCommand::requireRoom);
+            for (SequenceSeparation separation : plan) {
+                if (dryRun) {
+                    separation
+                            .statements()
+                            .forEach((id, sql) -> out().println("-- partition " + id + "\nBEGIN; " + sql + " COMMIT;"));
+                } else {
+                    separate(separation, partitions);
+                }
+            }
+            if (!dryRun || plan.isEmpty()) {
+                printSequenceWarnings(partitions, plan.isEmpty(), dryRun ? "-- " : "");
+            }
+        });
+    }
+
+    private void printSequenceWarnings(
+            Map<PartitionId, TableGroupInstallation> partitions, boolean isUnchanged, String prefix) {
+        TableGroupCheck check = new TableGroupCheck();
+        partitions.forEach(check::add);
+        List<Finding> warnings = check.sequenceWarnings();
+        warnings.forEach(
+                one -> out().println(VisibleText.of(prefix + "WARNING " + one.problem() + "; " + one.remedy())));
+        if (isUnchanged && warnings.isEmpty()) {
+            out().println(prefix + "no sequence of the group gives the same numbers in two partitions");
+        }
+    }
+
+    private static void requireRoom(SequenceSeparation separation) {
+        if (separation.numbersLeft() == 0) {
+            throw new CommandFailure("nothing was changed: sequence " + separation.sequence() + " has no numbers above "
+                    + separation.floor() + " in some partition; let it count upwards, as a bigint without a MAXVALUE");
+        }
+    }
+
+    private void separate(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> partitions) {
         separation.apply(partitions);
         out().printf(
                         "ok      %s: sequence %s counts in steps of %d from above %,d, which leaves %,d numbers%n",

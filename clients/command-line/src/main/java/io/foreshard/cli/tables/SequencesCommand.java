@@ -1,8 +1,6 @@
 package io.foreshard.cli.tables;
 
-import io.foreshard.cli.CommandFailure;
 import io.foreshard.partitions.tables.SequenceSeparation;
-import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,31 +25,7 @@ final class SequencesCommand extends OwnerCommand {
 
     @Override
     protected int run() {
-        withPartitions(partitions -> {
-            List<SequenceSeparation> plan =
-                    SequenceSeparation.plan(partitions, step == null ? OptionalInt.empty() : OptionalInt.of(step));
-            plan.forEach(SequencesCommand::requireRoom);
-            if (plan.isEmpty()) {
-                out().println((dryRun ? "-- " : "")
-                        + "no sequence of the group gives the same numbers in two partitions");
-            }
-            for (SequenceSeparation separation : plan) {
-                if (dryRun) {
-                    separation
-                            .statements()
-                            .forEach((id, sql) -> out().println("-- partition " + id + "\nBEGIN; " + sql + " COMMIT;"));
-                } else {
-                    separate(separation, partitions);
-                }
-            }
-        });
+        separateSequences(step == null ? OptionalInt.empty() : OptionalInt.of(step), dryRun);
         return 0;
-    }
-
-    private static void requireRoom(SequenceSeparation separation) {
-        if (separation.numbersLeft() == 0) {
-            throw new CommandFailure("nothing was changed: sequence " + separation.sequence() + " has no numbers above "
-                    + separation.floor() + " in some partition; let it count upwards, as a bigint without a MAXVALUE");
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.cli.tables;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.Deployment;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -19,11 +20,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -99,19 +103,33 @@ public final class TableOwner {
                         + " has a range of its own or no room; set it above the highest of its numbers in any partition";
     }
 
-    /** A table of another group was not forgotten, although it may have the same key column. */
+    /** What another group lists was not forgotten, although it may have the same key column. A schema that holds only other groups is theirs to classify. */
     private static TableGroupConfiguration withOtherGroupsStaying(
             ForeshardConfiguration configuration, TableGroupConfiguration group) {
-        Stream<String> others = configuration.tables().values().stream()
-                .filter(other -> !other.name().equals(group.name()))
-                .flatMap(other -> other.tables().stream())
-                .map(GroupedTable::name);
+        Set<String> stay = new LinkedHashSet<>(group.stay());
+        Set<String> ownSchemas = schemas(group);
+        for (TableGroupConfiguration other : configuration.tables().values()) {
+            if (!other.name().equals(group.name())) {
+                other.tables().forEach(table -> stay.add(table.name()));
+                Sets.difference(schemas(other), ownSchemas).forEach(schema -> stay.add(schema + ".*"));
+            }
+        }
         return new TableGroupConfiguration(
                 group.name(),
                 group.key(),
                 group.tables(),
-                Stream.concat(group.stay().stream(), others).toList(),
-                group.shared());
+                List.copyOf(stay),
+                group.shared(),
+                group.ignore(),
+                group.lookUps(),
+                group.setAside());
+    }
+
+    private static Set<String> schemas(TableGroupConfiguration group) {
+        return group.tables().stream()
+                .map(GroupedTable::name)
+                .map(name -> name.contains(".") ? name.substring(0, name.indexOf('.')) : "public")
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Optional<Secret> password(@Nullable Path file) {

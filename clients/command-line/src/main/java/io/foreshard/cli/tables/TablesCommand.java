@@ -2,8 +2,10 @@ package io.foreshard.cli.tables;
 
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CommandGroup;
+import io.foreshard.cli.Deployment;
 import io.foreshard.cli.moves.SignUpCommand;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
@@ -11,9 +13,14 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.VisibleText;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,6 +30,7 @@ import picocli.CommandLine.Option;
         description = "Prepares your own PostgreSQL tables, so that customers' rows can be migrated.",
         subcommands = {
             SuggestCommand.class,
+            TablesCommand.SetUp.class,
             TablesCommand.Check.class,
             TablesCommand.Install.class,
             SequencesCommand.class,
@@ -61,8 +69,26 @@ public final class TablesCommand extends CommandGroup {
                         clear.set(false);
                     }
                 });
+                if (anywhere && clear.get()) {
+                    clear.set(compare(partitions));
+                }
             });
             return clear.get() ? 0 : 1;
+        }
+
+        /** Prints what the proof of a move would find between the first partition and each other one, and returns whether that is nothing. */
+        private boolean compare(Map<PartitionId, TableGroupInstallation> partitions) {
+            var source = partitions.entrySet().iterator().next();
+            List<String> differences = partitions.entrySet().stream()
+                    .skip(1)
+                    .flatMap(target -> target
+                            .getValue()
+                            .differenceFrom(source.getValue())
+                            .map(why -> "BLOCKS  " + source.getKey() + " to " + target.getKey() + ": " + why)
+                            .stream())
+                    .toList();
+            differences.forEach(out()::println);
+            return differences.isEmpty();
         }
 
         /** Prints the state of the fence in one partition, and returns whether it is in order. */
@@ -90,13 +116,47 @@ public final class TablesCommand extends CommandGroup {
                 "1:Something BLOCKS and nothing was changed, or an error, after which you run it again.",
                 "2:Wrong use."
             })
-    static final class Install extends OwnerCommand {
-
+    static final class Install extends Installing {
         @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
         private boolean dryRun;
 
         @Override
         protected int run() {
+            installEverywhere(dryRun);
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "set-up",
+            description = {
+                "Does all that a new group needs: creates the missing indexes, separates the sequences, installs the triggers and adopts the rows.",
+                "The application can continue meanwhile. Run it again after you have changed the group or added a partition."
+            })
+    static final class SetUp extends Installing {
+        @Option(
+                names = "--partition",
+                required = true,
+                paramLabel = "PARTITION",
+                description = "Where most customers are, and new ones unless they sign up")
+        private String partition = "";
+
+        @Override
+        protected int run() {
+            PartitionId home = Deployment.known(deployment.configuration(), partition);
+            forEachPartition((id, installation) -> installation.createIndexes(statement -> {
+                out().println("running " + id + ": " + VisibleText.of(statement));
+                out().flush();
+            }));
+            separateSequences(OptionalInt.empty(), false);
+            installEverywhere(false);
+            new GroupAdoption(deployment, groupName(), out()).adoptAt(home.name());
+            return 0;
+        }
+    }
+
+    private abstract static class Installing extends OwnerCommand {
+        void installEverywhere(boolean dryRun) {
             if (!dryRun && !check()) {
                 throw new CommandFailure("nothing was installed: first correct what BLOCKS");
             }
@@ -109,7 +169,21 @@ public final class TablesCommand extends CommandGroup {
                     out().println("ok      " + id + ": installed");
                 }
             });
-            return 0;
+            if (!dryRun) {
+                notePolicies();
+            }
+        }
+
+        private void notePolicies() {
+            try (EtcdClient client = deployment.etcd()) {
+                Set<String> policies = new TreeSet<>(new PolicyRegister(client).names());
+                if (!policies.isEmpty()) {
+                    out().println(
+                                    VisibleText.of(
+                                            "NOTE    the fence obeys the policies " + policies
+                                                    + ": a new customer whom they forbid in the adopted partition needs a sign-up before its first row"));
+                }
+            }
         }
 
         /** Where the group was adopted, if it was. */

@@ -168,7 +168,11 @@ final class ForbiddenPlaces implements AutoCloseable {
         try (Connection connection =
                 Shop.connect(Objects.requireNonNull(configuration.partitions().get(id)))) {
             connection.setNetworkTimeout(Runnable::run, ANSWER_MILLIS);
-            Statements.list(connection, CUSTOMERS_WITH_ROWS, row -> Shop.item(row.getString(1))).stream()
+            boolean setsAside = Statements.text(connection, "SELECT to_regclass('foreshard_tables.old_row')")
+                    .isPresent();
+            String query =
+                    CUSTOMERS_WITH_ROWS + (setsAside ? " UNION SELECT customer FROM foreshard_tables.old_row" : "");
+            Statements.list(connection, query, row -> Shop.item(row.getString(1))).stream()
                     .filter(wanted)
                     .forEach(item -> found.put(item, "partition " + id + " has rows of it"));
         }

@@ -84,6 +84,11 @@ final class EraseCommandIT {
             return before.places("zoe-secret").containsAll(List.of("us-1 foreshard.item", "cache-us fsc:zoe:profile"))
                     && before.places("zoe").contains("shard-map i:zoe:cart");
         });
+        deployment.await(
+                "both old copies to be set aside",
+                () -> deployment
+                        .sql("eu-1", "SELECT customer FROM foreshard_tables.old_row")
+                        .containsAll(List.of("zoe", "bob")));
         List<String> bobBefore = deployment.search().find("bob-secret").stream()
                 .filter(line -> !line.contains("foreshard.operation") && !line.contains("fs:o:"))
                 .toList();

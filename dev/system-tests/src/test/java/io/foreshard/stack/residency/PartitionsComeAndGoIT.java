@@ -124,6 +124,7 @@ class PartitionsComeAndGoIT {
             load.awaitAll(Duration.ofMinutes(3));
         }
         assertEquals(List.of(), deployment.sql("eu-1", "SELECT id FROM public.accounts"));
+        assertEquals(List.of(), deployment.sql("eu-1", "SELECT customer FROM foreshard_tables.old_row"));
         assertEquals(List.of(), deployment.sql("eu-1", "SELECT item FROM foreshard.item WHERE version > 0"));
     }
 

@@ -48,7 +48,10 @@ class SignUpIT {
     }
 
     private List<String> accounts(String partition, String pattern) {
-        return deployment.sql(partition, "SELECT id FROM public.accounts WHERE id LIKE '" + pattern + "' ORDER BY id");
+        return deployment.sql(
+                partition,
+                "SELECT id FROM (SELECT id FROM public.accounts UNION SELECT customer FROM foreshard_tables.old_row) r WHERE id LIKE '"
+                        + pattern + "' ORDER BY id");
     }
 
     @Test

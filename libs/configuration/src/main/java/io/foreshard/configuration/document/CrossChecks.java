@@ -4,6 +4,7 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.LookUpColumn;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TableGroupConfiguration;
@@ -176,8 +177,28 @@ final class CrossChecks {
             checkParents(group, tables);
             Set<String> listed = new HashSet<>();
             tables.forEach(table -> listed.add(table.name()));
+            checkColumns(group, listed);
             checkOutsiders(group, "stay", listed);
             checkOutsiders(group, "shared", listed);
+        }
+    }
+
+    private void checkColumns(String group, Set<String> members) {
+        for (String text : values.<List<String>>find("tables", group, "lookUps").orElse(List.of())) {
+            if (LookUpColumn.parse(text)
+                    .filter(one -> members.contains(one.table()))
+                    .isEmpty()) {
+                add(
+                        "tables." + group + ".lookUps",
+                        text,
+                        "TABLE.COLUMN or lower(TABLE.COLUMN)",
+                        "Write the table as under tables.");
+            }
+        }
+        for (String text : values.<List<String>>find("tables", group, "ignore").orElse(List.of())) {
+            if (!GroupedTable.isName(text) && LookUpColumn.parse(text).isEmpty()) {
+                add("tables." + group + ".ignore", text, "TABLE or TABLE.COLUMN", "Correct it.");
+            }
         }
     }
 
@@ -185,7 +206,8 @@ final class CrossChecks {
     private void checkOutsiders(String group, String option, Set<String> listed) {
         List<String> tables = values.<List<String>>find("tables", group, option).orElse(List.of());
         for (String table : tables) {
-            if (!GroupedTable.isName(table) || listed.contains(table)) {
+            if (!GroupedTable.isName(option.equals("stay") ? table.replace('*', '_') : table)
+                    || listed.contains(table)) {
                 String expected = "the name of a table that is in no other list of the group";
                 add("tables." + group + "." + option, table, expected, "Correct it, or take it out of one list.");
             }

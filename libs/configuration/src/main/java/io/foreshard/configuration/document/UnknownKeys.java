@@ -29,6 +29,9 @@ final class UnknownKeys {
                     ForeshardConfiguration.OPTIONS.stream(), RetiredOptions.ALL.stream())
             .toList();
 
+    /** The sections that the first releases did not have. A user's own variable may begin with one of these. */
+    private static final Pattern LATER_SECTION = Pattern.compile("FORESHARD_(ACCESS_LOGS|CONSOLE)_.*");
+
     private UnknownKeys() {}
 
     /** Reports the keys of a file that belong to no option. */
@@ -78,10 +81,11 @@ final class UnknownKeys {
             if (known.contains(variable) || SERVICE_LINK.matcher(variable).matches()) {
                 continue;
             }
-            if (sections.stream().anyMatch(variable::startsWith)) {
+            boolean isOfLaterSection = LATER_SECTION.matcher(variable).matches();
+            if (!isOfLaterSection && sections.stream().anyMatch(variable::startsWith)) {
                 String remedy = didYouMean(variable, known) + " Names of partitions and regions must be in the file.";
                 violations.add(new Violation("environment " + variable, variable, "a known option", remedy));
-            } else if (isMisspelt(variable, known)) {
+            } else if (isOfLaterSection || isMisspelt(variable, known)) {
                 warnings.add("The environment variable " + variable + " has no effect. " + didYouMean(variable, known));
             }
         }

@@ -85,9 +85,11 @@ public final class PostgresFailures {
         }
         String what = !MISSING.contains(state)
                 ? "failed"
-                : String.valueOf(failure.getMessage()).contains("foreshard_tables")
+                : reason(failure).contains("foreshard_tables")
                         ? "has no fence for its tables, or an earlier one; run foreshard tables install"
-                        : "lacks its tables; run foreshard init";
+                        : String.valueOf(failure.getMessage()).contains("foreshard_tables")
+                                ? "cannot run a function of the application; give it a SET search_path"
+                                : "lacks its tables; run foreshard init";
         return exception(Code.BROKEN, options, what, failure);
     }
 
@@ -148,6 +150,9 @@ public final class PostgresFailures {
         if (server != null && state.startsWith(VIOLATION) && server.getDetail() != null) {
             String violation =
                     oneLine(server.getMessage() + ": " + Ascii.truncate(server.getDetail(), MAX_DETAIL_CHARS, "…"));
+            if ("ExecFindPartition".equals(server.getRoutine())) {
+                return violation + " Create that partition here, or a DEFAULT one.";
+            }
             return state.equals(DUPLICATE) ? violation.replaceFirst("\\.$", "") + DUPLICATE_REMEDY : violation;
         }
         Throwable cause = innermost.getCause();

@@ -48,7 +48,8 @@ public final class PostgresPool implements AutoCloseable {
      */
     private static final String BULK_SETTINGS =
             "SET statement_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
-                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'; SET backend_flush_after = '256kB'";
+                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'; SET backend_flush_after = '256kB';"
+                    + " SELECT set_config('transaction_timeout', '0', false) WHERE current_setting('transaction_timeout', true) IS NOT NULL";
 
     private static final Duration BULK_TIMEOUT = Duration.ofMinutes(30);
 

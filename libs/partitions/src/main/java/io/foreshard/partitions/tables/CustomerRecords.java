@@ -14,6 +14,7 @@ import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.Kind;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.PostgresRows;
@@ -79,8 +80,19 @@ final class CustomerRecords {
         return inspect(rule, item, MAX_MEASURED_ROWS);
     }
 
+    /** The answer of a partition that has no version of the customer does not depend on its rows. So an abort also ends at a target that cannot read them. */
     Holding holding(DefaultRule rule, ItemId item) {
-        return Holding.of(inspect(rule, item, 1));
+        try {
+            return Holding.of(inspect(rule, item, 1));
+        } catch (StoreException e) {
+            if (e.code() == StoreException.Code.BROKEN) {
+                Held recorded = inspect(rule, item, 0);
+                if (recorded.snapshot().isEmpty() && recorded.effective().role() != Role.OWNER) {
+                    return Holding.of(recorded);
+                }
+            }
+            throw e;
+        }
     }
 
     private Held inspect(DefaultRule rule, ItemId item, int maxRows) {

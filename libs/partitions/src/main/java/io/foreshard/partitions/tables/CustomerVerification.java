@@ -34,8 +34,11 @@ public final class CustomerVerification {
 
     private static final String TABLES = """
             SELECT key, (value ->> 'count')::bigint, (value ->> 'sum')::numeric
-            FROM jsonb_each(foreshard_tables.manifest(foreshard_tables.all_rows(?, ?))) ORDER BY key
+            FROM (VALUES (?::text, ?::text)) a (name, customer), jsonb_each(%s || foreshard_tables.manifest(foreshard_tables.all_rows(a.name, a.customer))) ORDER BY key
             """;
+
+    private static final String SET_ASIDE =
+            "coalesce((SELECT manifest FROM foreshard_tables.old_copy WHERE table_group = a.name AND customer = a.customer), '{}')";
 
     /** What a partition is to the customer. */
     public enum Standing {
@@ -150,7 +153,7 @@ public final class CustomerVerification {
     private List<TableRows> tables(Connection connection, String customer) throws SQLException {
         return Statements.list(
                 connection,
-                TABLES,
+                TABLES.formatted(Scripts.keepsMeaning(connection) ? SET_ASIDE : "'{}'"),
                 row -> new TableRows(
                         row.getString(1),
                         row.getLong(2),

@@ -26,6 +26,12 @@ public record Finding(Severity severity, String problem, String remedy) implemen
         return severity == Severity.BLOCKS;
     }
 
+    /** Whether the remedy is one statement that creates an index. */
+    boolean needsIndex() {
+        return remedy.startsWith("CREATE INDEX CONCURRENTLY ON ")
+                || remedy.startsWith("CREATE UNIQUE INDEX CONCURRENTLY ON ");
+    }
+
     @Override
     public int compareTo(Finding other) {
         return ORDER.compare(this, other);

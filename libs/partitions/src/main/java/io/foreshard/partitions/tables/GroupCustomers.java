@@ -52,11 +52,13 @@ final class GroupCustomers implements TableCustomers {
 
     private final PartitionId id;
     private final PostgresPool pool;
+    private final OldCopies oldCopies;
     private final LimitedLog failures = LimitedLog.oncePerOutage(LOG);
     private volatile long bytes;
     private volatile long measureAtNanos = System.nanoTime();
 
-    GroupCustomers(PartitionId id, PostgresPool pool) {
+    GroupCustomers(PartitionId id, PostgresPool pool, OldCopies oldCopies) {
+        this.oldCopies = oldCopies;
         this.id = id;
         this.pool = pool;
     }
@@ -175,6 +177,11 @@ final class GroupCustomers implements TableCustomers {
         return isInstalled()
                 ? pool.read(connection -> Statements.list(connection, WITH_ROWS, row -> row.getString(1)))
                 : List.of();
+    }
+
+    @Override
+    public void setOldCopiesAside() {
+        oldCopies.setAside();
     }
 
     private boolean isInstalled() {

@@ -7,6 +7,7 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,10 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     private static final String REQUIRE_UNREFERENCED = """
             SELECT foreshard_tables.require_unreferenced(a.name, a.customer, foreshard_tables.all_rows(a.name, a.customer))
             FROM (VALUES (?::text, ?::text)) AS a(name, customer)""";
+
+    private static final String REQUIRE_LISTED = """
+            SELECT foreshard_tables.refuse(min(problem || '; ' || remedy))
+            FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect = 'UNLISTED'""";
 
     private static final String CLOSE = """
             INSERT INTO foreshard_tables.owner AS o (table_group, customer, role, epoch, fence_epoch, closed, copied)
@@ -67,8 +72,23 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     public void requireErasable(ItemId item) {
         var unused = pool.inLongTransaction(connection -> {
             Statements.call(connection, "SELECT foreshard_tables.require_safe(?, true)", item.itemId());
-            return Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
+            Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
+            // The message has to name the table as foreshard.yaml would.
+            Statements.run(connection, "SET LOCAL search_path TO DEFAULT");
+            return Statements.call(connection, REQUIRE_LISTED, item.itemId());
         });
+    }
+
+    @Override
+    public List<String> otherTablesNaming(ItemId item) {
+        return pool.inLongTransaction(connection -> Scripts.keepsMeaning(connection)
+                ? Statements.list(
+                        connection,
+                        "SELECT foreshard_tables.tables_naming(?, ?)",
+                        row -> row.getString(1),
+                        item.itemId(),
+                        item.customerId())
+                : List.of());
     }
 
     @Override

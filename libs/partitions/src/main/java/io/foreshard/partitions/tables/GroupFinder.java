@@ -172,9 +172,15 @@ final class GroupFinder {
         return ways.stream();
     }
 
-    /** A column named id says nothing about customers. */
+    /** A column named id says nothing about customers, and neither does one that references the id of another table than the root. */
     private boolean hasKeyColumn(Table table) {
-        return !key.equals("id") && table.columns().contains(key);
+        return !key.equals("id")
+                && table.columns().contains(key)
+                && catalog.keysFrom(table.name()).stream()
+                        .noneMatch(reference -> reference.columns().equals(List.of(key))
+                                && reference.parentColumns().equals(List.of("id"))
+                                && !reference.parent().equals(root.name())
+                                && !members.containsKey(reference.parent()));
     }
 
     /** The installation takes the foreign key with the fewest columns, and refuses if there are two. */

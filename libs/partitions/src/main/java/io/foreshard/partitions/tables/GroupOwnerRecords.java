@@ -99,7 +99,9 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
     @Override
     public boolean replace(ItemId item, ItemRecord seen, OwnerRecord next, Data data) {
         PostgresPool.Work<Boolean> work = connection -> replace(connection, item.customerId(), seen, next, data);
-        return data == Data.KEEP
+        boolean bringsBack = next.role() == Role.OWNER && pool.read(connection -> OldCopies.exists(connection, item));
+        boolean isShort = data == Data.KEEP && !bringsBack;
+        return isShort
                 ? pool.write(connection -> PostgresPool.transaction(connection, work))
                 : pool.inLongTransaction(work);
     }
@@ -117,6 +119,8 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
         }
         if (data != Data.KEEP) {
             deleteRows(connection, customer, data);
+        } else if (next.role() == Role.OWNER) {
+            OldCopies.bringBack(connection, new ItemId(customer, group));
         }
         long version = Math.max(data == Data.KEEP ? held.version() : 0, next.role() == Role.OWNER ? 1 : 0);
         Statements.call(

@@ -30,13 +30,6 @@ record RowImport(PartitionOptions options, Connection connection, String group, 
             SELECT m.name, ARRAY(SELECT quote_ident(c.name) FROM foreshard_tables.table_columns(m.name) c WHERE c.place > 0)
             FROM foreshard_tables.member m WHERE m.table_group = ?""";
 
-    /** PostgreSQL checks no foreign key while the triggers are silenced. */
-    private static final String DANGLING = """
-            SELECT k.name, format('SELECT EXISTS (SELECT FROM (SELECT * FROM %s t WHERE %s) c WHERE ROW(%s) IS NOT NULL AND NOT EXISTS (SELECT FROM %s p WHERE %s))',
-                k.child, s.value, k.child_columns, k.parent, k.matches)
-            FROM foreshard_tables.foreign_keys(?) k JOIN jsonb_each_text(foreshard_tables.all_rows(?, ?)) s ON to_regclass(s.key) = to_regclass(k.child)
-            WHERE current_setting('session_replication_role') = 'replica'""";
-
     private record Target(String table, String columns) {}
 
     OptionalLong run(RowFile file, boolean overwrites) throws SQLException {
@@ -129,12 +122,11 @@ record RowImport(PartitionOptions options, Connection connection, String group, 
     }
 
     private void requireReferences() throws SQLException {
-        for (var key : Statements.list(
-                connection, DANGLING, row -> Map.entry(row.getString(1), row.getString(2)), group, group, customer)) {
-            if (Statements.one(connection, key.getValue(), row -> row.getBoolean(1))) {
-                throw refused("lacks a row that the foreign key " + key.getKey()
-                        + " needs; load the tables outside the group first");
-            }
+        Optional<String> key =
+                Statements.text(connection, "SELECT foreshard_tables.dangling_key(?, ?)", group, customer);
+        if (key.isPresent()) {
+            throw refused("lacks a row that the foreign key " + key.get()
+                    + " needs; load the tables outside the group first");
         }
     }
 

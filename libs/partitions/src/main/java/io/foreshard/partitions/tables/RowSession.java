@@ -25,14 +25,23 @@ import org.postgresql.PGConnection;
 public final class RowSession implements AutoCloseable {
 
     private static final String OCCUPIED = """
-            SELECT m.name, f.names, s.value FROM jsonb_each_text(foreshard_tables.occupied(foreshard_tables.all_rows(?, ?))) s
+            SELECT m.name, f.names, format('SELECT %s FROM %s t WHERE %s', f.names, m.name, s.value)
+            FROM jsonb_each_text(foreshard_tables.occupied(foreshard_tables.all_rows(?, ?))) s
             JOIN foreshard_tables.member m ON m.table_group = ? AND m.name = s.key, foreshard_tables.row_format(m.name) f ORDER BY m.position""";
+
+    private static final String SET_ASIDE = """
+            SELECT name, string_agg(quote_ident(key), ', ' ORDER BY key),
+                format('SELECT %s FROM foreshard_tables.old_row WHERE (table_group, customer, name) = (%L, %L, %L)',
+                    string_agg(format('content ->> %L', key), ', ' ORDER BY key), table_group, customer, name)
+            FROM foreshard_tables.old_row r LEFT JOIN (SELECT table_group, name, position FROM foreshard_tables.member) m USING (table_group, name),
+                jsonb_object_keys(content) key
+            WHERE table_group = ? AND customer = ? AND number = 1 GROUP BY table_group, customer, name, position ORDER BY position""";
 
     private final PartitionOptions options;
     private final PostgresPool pool;
     private @Nullable Connection connection;
 
-    private record Table(String name, String columns, String condition) {}
+    private record Table(String name, String columns, String query) {}
 
     public RowSession(PartitionOptions options) {
         this.options = options;
@@ -63,21 +72,18 @@ public final class RowSession implements AutoCloseable {
     }
 
     private static long copyOut(Connection open, ItemId rows, OutputStream out) throws SQLException, IOException {
-        List<Table> tables = Statements.list(
-                open,
-                OCCUPIED,
-                row -> new Table(row.getString(1), row.getString(2), row.getString(3)),
-                rows.itemId(),
-                rows.customerId(),
-                rows.itemId());
+        Statements.Reader<Table> reader = row -> new Table(row.getString(1), row.getString(2), row.getString(3));
+        List<Table> tables = Statements.list(open, OCCUPIED, reader, rows.itemId(), rows.customerId(), rows.itemId());
+        if (tables.isEmpty() && OldCopies.exists(open, rows)) {
+            tables = Statements.list(open, SET_ASIDE, reader, rows.itemId(), rows.customerId());
+        }
         if (!tables.isEmpty()) {
             out.write((RowFile.heading(rows.customerId()) + "\n").getBytes(UTF_8));
         }
         long count = 0;
         for (Table table : tables) {
             out.write((RowFile.copy(table.name(), table.columns()) + "\n").getBytes(UTF_8));
-            String copy = "COPY (SELECT %s FROM %s t WHERE %s) TO STDOUT"
-                    .formatted(table.columns(), table.name(), table.condition());
+            String copy = "COPY (" + table.query() + ") TO STDOUT";
             count += open.unwrap(PGConnection.class).getCopyAPI().copyOut(copy, out);
             out.write((RowFile.END_OF_ROWS + "\n").getBytes(UTF_8));
         }

@@ -93,6 +93,15 @@ final class RowTransfer {
 
     /** Starts the log and copies the rows of one snapshot, in place of what an earlier stay has left. */
     void copy() {
+        boolean advances = target.run(Scripts::keepsMeaning);
+        if (advances) {
+            // A long leap locks a sequence, so it gets a short transaction of its own.
+            advanceSequences(sequences(), true);
+            target.run(on -> {
+                on.commit();
+                return true;
+            });
+        }
         target.call(SHARE_COPIES_LOCK);
         stamp = source.text("SELECT foreshard_tables.stamp(?)", group).orElse("0");
         source.call("SELECT foreshard_tables.sweep_logs()");
@@ -100,9 +109,11 @@ final class RowTransfer {
         String definition =
                 source.text("SELECT foreshard_tables.definition(?)", group).orElseThrow();
         target.call("SELECT foreshard_tables.begin_arrival(?, ?, ?::jsonb)", group, customer, definition);
-        String sequences =
-                source.text("SELECT foreshard_tables.sequences(?)", group).orElseThrow();
+        String sequences = sequences();
         target.call("SELECT foreshard_tables.require_separate_sequences(?, ?::jsonb)", group, sequences);
+        if (advances) {
+            advanceSequences(sequences, false);
+        }
         source.call(BEGIN_SNAPSHOT + "; " + SHARE_COPIES_LOCK);
         for (List<Table> stage : stages()) {
             Map<String, Long> counts = new LinkedHashMap<>();
@@ -114,6 +125,14 @@ final class RowTransfer {
         }
         source.call("COMMIT");
         target.call("SET CONSTRAINTS ALL IMMEDIATE");
+    }
+
+    private String sequences() {
+        return source.text("SELECT foreshard_tables.sequences(?)", group).orElseThrow();
+    }
+
+    private void advanceSequences(String ofSource, boolean mayLock) {
+        target.call("SELECT foreshard_tables.advance_sequences(?, ?::jsonb, ?)", group, ofSource, mayLock);
     }
 
     private List<List<Table>> stages() {

@@ -1,6 +1,8 @@
 package io.foreshard.partitions.tables;
 
 import io.foreshard.partitions.postgres.VersionedSql;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,23 +23,48 @@ final class Scripts {
             $$;
             """;
 
+    /** These two queries also run before anything is installed. */
+    private static final String COUNTERS_AND_TIME_ZONE = """
+            CREATE OR REPLACE FUNCTION foreshard_tables.counters(jsonb) RETURNS TABLE (sequence oid, relation oid, number integer)
+            LANGUAGE plpgsql STABLE SET jit = off SET plan_cache_mode = force_generic_plan AS $$
+            #variable_conflict use_column
+            BEGIN
+            RETURN QUERY
+            %s;
+            END
+            $$;
+            CREATE OR REPLACE FUNCTION foreshard_tables.time_zone() RETURNS text LANGUAGE sql STABLE AS $$
+            %s
+            $$;
+            """;
+
     /** Raise this with every change of a function. */
-    private static final int REVISION = 2;
+    private static final int REVISION = 3;
+
+    /** The first revision that sets old copies aside, advances sequences and records the options of a group. */
+    private static final int KEEPS_MEANING = 3;
 
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
-            List.of(resource("step-1.sql")),
+            List.of(resource("step-1.sql"), resource("step-2.sql")),
             REVISION,
             functions());
 
     private Scripts() {}
+
+    /** Executors are upgraded before the installation is, so they ask this before they call a function of that revision. */
+    static boolean keepsMeaning(Connection connection) throws SQLException {
+        return SQL.hasRevision(connection, KEEPS_MEANING);
+    }
 
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
     private static String functions() {
         return Stream.of(
                         "fence",
                         "catalog",
+                        "meaning",
+                        "aside",
                         "proof",
                         "shared",
                         "sequences",
@@ -49,7 +76,11 @@ final class Scripts {
                         "customers",
                         "previous")
                 .map(name -> resource(name + ".sql"))
-                .collect(Collectors.joining("\n", OBSTACLES.formatted(resource("obstacles.sql")), "\n"));
+                .collect(Collectors.joining(
+                        "\n",
+                        OBSTACLES.formatted(resource("obstacles.sql"))
+                                + COUNTERS_AND_TIME_ZONE.formatted(resource("counters.sql"), resource("time-zone.sql")),
+                        "\n"));
     }
 
     /** A query whose one parameter is a JSON object, with that object in its place. */

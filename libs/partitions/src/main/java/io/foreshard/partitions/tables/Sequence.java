@@ -8,11 +8,34 @@ import java.util.Collection;
  *
  * @param last the number that it gave last, or its first one if it is unused
  * @param highest the highest number that it gave or that an indexed column of it holds, including rows from other partitions
+ * @param isFree whether it fills no column, so that the application or a function calls it
  */
-record Sequence(String name, long start, long increment, long min, long max, long last, boolean used, long highest) {
+record Sequence(
+        String name,
+        long start,
+        long increment,
+        long min,
+        long max,
+        long last,
+        boolean used,
+        long highest,
+        boolean isFree) {
 
     /** Sequences that start this far apart are taken for ranges that were handed out on purpose. */
     static final double SEPARATE_RANGES = 1e8;
+
+    Sequence(String name, long start, long increment, long min, long max, long last, boolean used, long highest) {
+        this(name, start, increment, min, max, last, used, highest, false);
+    }
+
+    /** Whether the application may take a block of ids for each number, as Hibernate does. Other remainders would make the blocks overlap. */
+    boolean mayGiveBlocks() {
+        return isFree && increment > 1 && increment != SequenceSeparation.DEFAULT_STEP;
+    }
+
+    boolean sharesRangeWith(Sequence other) {
+        return min <= other.max && other.min <= max && Math.abs((double) start - other.start) < SEPARATE_RANGES;
+    }
 
     /** Whether any two of these, which are the same sequence in different partitions, can give the same number. */
     static boolean collide(Collection<Sequence> same) {
@@ -29,9 +52,7 @@ record Sequence(String name, long start, long increment, long min, long max, lon
 
     private boolean collidesWith(Sequence other) {
         long step = LongMath.gcd(Math.abs(increment), Math.abs(other.increment));
-        return min <= other.max
-                && other.min <= max
-                && Math.abs((double) start - other.start) < SEPARATE_RANGES
+        return sharesRangeWith(other)
                 && (Math.floorMod(last, step) == Math.floorMod(other.last, step)
                         || isFreshCopyOf(other)
                         || other.isFreshCopyOf(this));

@@ -36,7 +36,8 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
     /**
      * Plans the separation of each sequence of a group that can give the same number in two partitions.
      *
-     * @param step by default the present one if it has room for all partitions, and otherwise {@link #DEFAULT_STEP}
+     * @param step by default the present one if it has room for all partitions, and otherwise {@link #DEFAULT_STEP}; a sequence that may give blocks
+     *     of ids is changed only if this is given
      * @throws IllegalArgumentException if the step is less than the number of partitions
      */
     public static List<SequenceSeparation> plan(Map<PartitionId, TableGroupInstallation> partitions, OptionalInt step) {
@@ -52,6 +53,7 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
                         .put(id, one)));
         return sequences.values().stream()
                 .filter(same -> Sequence.collide(same.values()))
+                .filter(same -> step.isPresent() || same.values().stream().noneMatch(Sequence::mayGiveBlocks))
                 .map(same -> of(same, step))
                 .toList();
     }

@@ -4,11 +4,16 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.tables.Finding.Severity;
 import io.foreshard.partitions.tables.TableSurvey.Column;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks the tables of a group in all partitions: each by itself, and their columns and sequences against each other. For one thread. */
 public final class TableGroupCheck {
@@ -17,10 +22,15 @@ public final class TableGroupCheck {
     private final Map<PartitionId, List<Column>> columns = new LinkedHashMap<>();
     private final Map<String, Map<PartitionId, Sequence>> sequences = new TreeMap<>();
 
+    private final Map<String, Map<PartitionId, String>> locales = new TreeMap<>();
+
     /** Looks at one partition. */
     public void add(PartitionId id, TableGroupInstallation installation) {
         TableSurvey survey = installation.survey();
         own.put(id, survey.findings());
+        survey.locale()
+                .forEach((name, value) ->
+                        locales.computeIfAbsent(name, first -> new TreeMap<>()).put(id, value));
         columns.put(id, survey.columns());
         for (Sequence sequence : survey.sequences()) {
             sequences
@@ -35,7 +45,8 @@ public final class TableGroupCheck {
         own.forEach((id, found) -> {
             List<Finding> here = new ArrayList<>(found);
             here.addAll(missingColumns(columns.getOrDefault(id, List.of())));
-            sequences.values().forEach(same -> here.addAll(collision(id, same)));
+            here.addAll(sequenceWarnings());
+            here.addAll(localeWarnings());
             here.stream()
                     .distinct()
                     .forEach(finding -> all.computeIfAbsent(finding, first -> new ArrayList<>())
@@ -49,23 +60,68 @@ public final class TableGroupCheck {
         return columns.values().stream()
                 .flatMap(List::stream)
                 .filter(column -> tables.contains(column.table()) && !here.contains(column))
-                .map(column -> new Finding(
-                        Severity.BLOCKS,
-                        "table " + column.table() + " has no column " + column.nameAndType()
-                                + ", which another partition has",
-                        "ALTER TABLE " + column.table() + " ADD COLUMN " + column.nameAndType() + ";"))
+                .map(column -> missing(column, here))
                 .toList();
     }
 
-    private static List<Finding> collision(PartitionId id, Map<PartitionId, Sequence> same) {
-        Sequence here = same.get(id);
-        if (here == null || !Sequence.collide(same.values())) {
-            return List.of();
-        }
-        return List.of(new Finding(
-                Severity.WARNING,
-                "sequence " + here.name()
-                        + " gives the same numbers in several partitions, so moves are refused, or inserts fail after one",
-                "run foreshard tables sequences"));
+    private static Finding missing(Column column, List<Column> here) {
+        String definition = column.name() + " " + column.type();
+        return here.stream()
+                .filter(own -> own.table().equals(column.table()) && own.name().equals(column.name()))
+                .findAny()
+                .map(
+                        own -> new Finding(
+                                Severity.BLOCKS,
+                                "column " + column.name() + " of " + column.table() + " has the type " + own.type()
+                                        + ", and " + column.type() + " in another partition",
+                                "give it the same type everywhere; if only the type's schema differs: ALTER EXTENSION … SET SCHEMA …;"))
+                .orElseGet(() -> new Finding(
+                        Severity.BLOCKS,
+                        "table " + column.table() + " has no column " + definition + ", which another partition has",
+                        "ALTER TABLE " + column.table() + " ADD COLUMN " + definition + ";"));
+    }
+
+    /** Returns one warning for each kind of trouble, which names all sequences that have it. */
+    public List<Finding> sequenceWarnings() {
+        String repeats =
+                "gives the same numbers in several partitions, so moves are refused, or inserts fail after one";
+        return Stream.of(
+                        warning(
+                                same -> Sequence.collide(same) && same.stream().noneMatch(Sequence::mayGiveBlocks),
+                                repeats,
+                                "run foreshard tables sequences"),
+                        warning(
+                                same -> Sequence.collide(same) && same.stream().anyMatch(Sequence::mayGiveBlocks),
+                                repeats,
+                                "if the application takes a block of ids for each number, give each partition a range; otherwise run foreshard tables sequences with --step"),
+                        warning(
+                                same -> same.stream()
+                                        .anyMatch(one -> !same.stream().allMatch(one::sharesRangeWith)),
+                                "has a range for each partition, so a customer's new ids can be lower than its earlier ones after a move",
+                                "do not sort by these ids"))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private Optional<Finding> warning(Predicate<Collection<Sequence>> applies, String problem, String remedy) {
+        List<String> names = sequences.entrySet().stream()
+                .filter(one -> applies.test(one.getValue().values()))
+                .map(Map.Entry::getKey)
+                .toList();
+        String subject = (names.size() == 1 ? "sequence " : "each of the sequences ") + String.join(", ", names);
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(Severity.WARNING, subject + " " + problem, remedy));
+    }
+
+    private List<Finding> localeWarnings() {
+        return locales.entrySet().stream()
+                .filter(one -> Set.copyOf(one.getValue().values()).size() > 1)
+                .map(one -> new Finding(
+                        Severity.WARNING,
+                        "the databases differ in their " + one.getKey()
+                                + ", so a query can give another result after a move: " + one.getValue(),
+                        "give all of them the same " + one.getKey()))
+                .toList();
     }
 }

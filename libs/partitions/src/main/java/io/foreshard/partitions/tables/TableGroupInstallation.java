@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,8 @@ public final class TableGroupInstallation implements AutoCloseable {
     private static final String AFTER_COPIES =
             "SET LOCAL lock_timeout = '1min';\nDO $$ BEGIN PERFORM pg_advisory_xact_lock(" + RowTransfer.COPIES_LOCK
                     + "); END $$;\n" + LOCK_TIMEOUT + ";\n";
+
+    private static final String NOT_SUPPORTED = "0A000";
 
     private static final String INSTALLED = "to_regclass('foreshard_tables.table_group') IS NOT NULL";
 
@@ -51,6 +54,11 @@ public final class TableGroupInstallation implements AutoCloseable {
             SELECT foreshard_tables.release_tables(:group);
             DELETE FROM foreshard_tables.owner WHERE table_group = :group;
             DELETE FROM foreshard_tables.table_group WHERE name = :group;
+            DO $$ BEGIN IF to_regclass('foreshard_tables.group_options') IS NOT NULL THEN
+                DELETE FROM foreshard_tables.group_options WHERE table_group = :group;
+                DELETE FROM foreshard_tables.old_copy WHERE table_group = :group;
+                DELETE FROM foreshard_tables.old_row WHERE table_group = :group;
+            END IF; END $$;
             """;
 
     /** The schema stays if a view, a policy or a function of the application uses it, because those would be dropped with it. */
@@ -110,7 +118,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                 Scripts.literal(group.name()),
                 Scripts.literal(options.id().name()),
                 home.map(PartitionId::name).map(Scripts::literal).orElse("NULL"),
-                Scripts.literal(pool.read(connection -> TableSurvey.settings(connection, group, mover))));
+                Scripts.literal(pool.read(connection -> GroupSettings.of(connection, group, mover))));
         return List.of(
                 ONE_AT_A_TIME + Scripts.SQL.stepsScript(),
                 AFTER_COPIES + ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install("
@@ -161,17 +169,69 @@ public final class TableGroupInstallation implements AutoCloseable {
                     connection,
                     "SELECT foreshard_tables.installation_fault(?, ?::jsonb)",
                     group.name(),
-                    TableSurvey.settings(connection, group, mover));
+                    GroupSettings.of(connection, group, mover));
         });
     }
 
     TableSurvey survey() {
-        return pool.read(connection -> TableSurvey.of(connection, TableSurvey.settings(connection, group, mover)));
+        // A table that joins the group is read whole, which can outlast the timeouts of the pool's connections.
+        try (Connection connection = pool.bulkConnection()) {
+            Statements.run(
+                    connection, "SET enable_seqscan = on; SET lock_timeout = '5s'; SET statement_timeout = '10min'");
+            return TableSurvey.of(connection, GroupSettings.of(connection, group, mover));
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(options, true, e);
+        }
+    }
+
+    /** Says why no customer of the other partition could move here at present, as far as the definitions of both show it. */
+    public Optional<String> differenceFrom(TableGroupInstallation source) {
+        String definition = source.pool
+                .read(connection -> Statements.text(connection, "SELECT foreshard_tables.definition(?)", group.name()))
+                .orElse("[]");
+        try {
+            pool.read(connection -> Statements.call(
+                    connection, "SELECT foreshard_tables.require_definition(?, ?::jsonb)", group.name(), definition));
+            return Optional.empty();
+        } catch (StoreException e) {
+            if (e.code() == Code.BROKEN && e.getCause() instanceof SQLException refusal) {
+                return Optional.of(PostgresFailures.reason(refusal));
+            }
+            throw e;
+        }
+    }
+
+    /** Creates the indexes that the check asks for, without blocking the application's writes, and announces each statement before it runs. */
+    public void createIndexes(Consumer<String> announcement) {
+        List<String> statements = survey().findings().stream()
+                .filter(Finding::needsIndex)
+                .map(Finding::remedy)
+                .distinct()
+                .toList();
+        try (Connection connection = pool.bulkConnection()) {
+            Statements.run(connection, "SET lock_timeout = 0");
+            for (String statement : statements) {
+                announcement.accept(statement);
+                createIndex(connection, statement);
+            }
+        } catch (SQLException e) {
+            throw PostgresFailures.answering(options, false, e);
+        }
+    }
+
+    /** PostgreSQL cannot index a partitioned table concurrently. That finding stays, and the check prints it. */
+    private static void createIndex(Connection connection, String statement) throws SQLException {
+        try {
+            Statements.run(connection, statement);
+        } catch (SQLException e) {
+            if (!NOT_SUPPORTED.equals(e.getSQLState())) {
+                throw e;
+            }
+        }
     }
 
     List<Sequence> sequences() {
-        return pool.read(
-                connection -> TableSurvey.sequences(connection, TableSurvey.settings(connection, group, mover)));
+        return pool.read(connection -> TableSurvey.sequences(connection, GroupSettings.of(connection, group, mover)));
     }
 
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */

@@ -80,10 +80,11 @@ public final class TableGroupStore implements RowItems {
         this.options = options;
         this.pool = pool;
         this.records = new CustomerRecords(options, pool);
-        this.customers = new GroupCustomers(options.id(), pool);
+
         this.cutovers = new CutoverWorkers(options, pool);
         this.copying = Executors.newFixedThreadPool(MAX_OPEN_SHADOWS, DaemonThreads.named("copy-" + options.id()));
         this.deleting = Executors.newSingleThreadExecutor(DaemonThreads.named("delete-" + options.id()));
+        this.customers = new GroupCustomers(options.id(), pool, new OldCopies(pool, deleting));
         this.queue = new BatchQueue<>(
                 options.id().name() + "-tables",
                 1,

@@ -1,10 +1,5 @@
 package io.foreshard.partitions.tables;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.foreshard.configuration.GroupedTable;
-import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.tables.Finding.Severity;
@@ -12,24 +7,26 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /**
  * What the tables of a group look like in one partition, whether or not the fence is installed there. Immutable.
  *
  * @param findings those that need no look at another partition
  * @param columns those that migrations copy
+ * @param locale the settings that give equal rows another meaning, by name
  */
-record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> sequences) {
-
-    private static final int FIRST_VERSION_WITH_PARAMETER_RIGHTS = 15;
+record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> sequences, Map<String, String> locale) {
 
     /** The installation repairs GRANT by itself, and SILENCE is no obstacle. */
     private static final String OBSTACLES = """
-            SELECT CASE effect WHEN 'UPDATE' THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
-            FROM (%s) o WHERE effect NOT IN ('GRANT', 'SILENCE')
+            WITH o AS (%s)
+            SELECT CASE effect WHEN 'UPDATE' THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
+            UNION ALL
+            SELECT 'NOTE', 'these tables are in no list, and the installation records that their rows stay: '
+                || string_agg(subject::regclass::text, ', ' ORDER BY subject::regclass::text COLLATE "C"), 'add those that hold rows of customers to tables:'
+            FROM o WHERE effect = 'RECORDED' HAVING count(*) > 0
             """;
 
     /** The tables that moves write: those of the group, and the shared ones. */
@@ -41,24 +38,21 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             """;
 
     private static final String COLUMNS = GIVEN + """
-            SELECT name, format('%I %s', a.attname, format_type(a.atttypid, a.atttypmod))
+            SELECT name, quote_ident(a.attname), format_type(a.atttypid, a.atttypmod)
             FROM given JOIN pg_attribute a ON a.attrelid = id AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
             """;
 
-    /** Those that the tables own, and those in the defaults of their columns, each with a query for its position and the highest number in an index. */
-    private static final String SEQUENCES = GIVEN + """
-            , fed (sequence, relation, number) AS (
-                SELECT objid, id, refobjsubid FROM pg_depend JOIN given ON refobjid = id WHERE classid = 'pg_class'::regclass
-                UNION SELECT refobjid, id, adnum FROM pg_depend JOIN pg_attrdef a ON a.oid = objid JOIN given ON adrelid = id WHERE classid = 'pg_attrdef'::regclass)
+    /** Follows {@code counters.sql} as fed. It returns the sequences, each with a query for its position and the highest number in an index. */
+    private static final String SEQUENCES = """
             SELECT seqrelid::regclass::text, seqstart, seqincrement, seqmin, seqmax,
                 format('SELECT last_value, is_called, greatest(last_value%s) FROM %s', (
-                    SELECT string_agg(format(', (SELECT max(%I) FROM %s)', attname, relation), '')
+                    SELECT string_agg(format(', (SELECT max(%I) FROM %s)', attname, relation::regclass), '')
                     FROM fed JOIN pg_attribute ON attrelid = relation AND attnum = number
                     WHERE sequence = seqrelid AND atttypid = ANY ('{int2, int4, int8}'::regtype[]) AND has_table_privilege(relation, 'SELECT')
                         AND NOT row_security_active(relation)
                         AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL)),
-                    seqrelid::regclass)
-            FROM pg_sequence WHERE has_table_privilege(seqrelid, 'SELECT') AND seqrelid IN (SELECT sequence FROM fed)
+                    seqrelid::regclass), seqrelid IN (SELECT sequence FROM fed WHERE relation IS NULL)
+            FROM pg_sequence WHERE seqrelid IN (SELECT sequence FROM fed)
             """;
 
     /** Each comes with a query for a row that breaks it. From PostgreSQL 18 on, NOT NULL can be one, and a check may not be enforced at all. */
@@ -69,11 +63,29 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             WHERE contype IN ('c', 'n') AND NOT convalidated AND to_jsonb(c) ->> 'conenforced' IS DISTINCT FROM 'false'
             """;
 
-    record Column(String table, String nameAndType) {}
+    /** The tables that join an installed group, each with a query for a customer who has rows in it and is at home elsewhere. */
+    private static final String JOINING = """
+            SELECT to_regclass(t.name)::text, format($q$
+                SELECT min(c.customer) FROM (SELECT DISTINCT %I::text COLLATE "default" FROM %s) c (customer)
+                LEFT JOIN foreshard_tables.owner o ON o.table_group = %L AND o.customer = c.customer
+                WHERE o.role = 'RELEASED' OR coalesce(o.role, 'INHERIT') = 'INHERIT' AND %L$q$, t.key, t.name, g.name, g.home <> g.partition)
+            FROM (SELECT ?::jsonb) p (settings) JOIN foreshard_tables.table_group g ON g.name = settings ->> 'installed',
+                jsonb_to_recordset(settings -> 'tables') t (name text, key text)
+            WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass(t.name) AND attname = t.key)
+                AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = to_regclass(t.name) AND tgname = 'zz_foreshard_row')
+                AND NOT EXISTS (SELECT FROM foreshard_tables.member m WHERE to_regclass(m.name) = to_regclass(t.name))
+            """;
+
+    private static final String COLLATION = """
+            SELECT lower(replace(coalesce(to_jsonb(d) ->> 'datlocale', to_jsonb(d) ->> 'daticulocale', datcollate), 'UTF-8', 'utf8'))
+            FROM pg_database d WHERE datname = current_database()
+            """;
+
+    record Column(String table, String name, String type) {}
 
     private record Unvalidated(String table, String constraint, String violationQuery) {}
 
-    /** @param settings see {@link #settings} */
+    /** @param settings see {@link GroupSettings} */
     static TableSurvey of(Connection connection, String settings) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String query : List.of(
@@ -90,51 +102,49 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
                 settings)) {
             findings.addAll(violations(connection, check));
         }
+        findings.addAll(strandedRows(connection, settings));
         return new TableSurvey(
                 findings,
-                Statements.list(connection, COLUMNS, row -> new Column(row.getString(1), row.getString(2)), settings),
-                sequences(connection, settings));
+                Statements.list(
+                        connection,
+                        COLUMNS,
+                        row -> new Column(row.getString(1), row.getString(2), row.getString(3)),
+                        settings),
+                sequences(connection, settings),
+                Map.of(
+                        "time zone",
+                        Statements.text(connection, Scripts.resource("time-zone.sql"))
+                                .orElseThrow()
+                                .replace("Etc/", ""),
+                        "collation",
+                        Statements.text(connection, COLLATION).orElseThrow()));
+    }
+
+    /** Listing a table brings none of its rows to the customers who have moved before. */
+    private static List<Finding> strandedRows(Connection connection, String settings) throws SQLException {
+        List<Finding> findings = new ArrayList<>();
+        if (GroupSettings.isReadable(connection, "foreshard_tables.owner")) {
+            for (var table : Statements.list(
+                    connection, JOINING, row -> Map.entry(row.getString(1), row.getString(2)), settings)) {
+                Statements.text(connection, table.getValue())
+                        .ifPresent(
+                                customer -> findings.add(
+                                        new Finding(
+                                                Severity.BLOCKS,
+                                                "table " + table.getKey()
+                                                        + " joins the group with rows of customers who are at home elsewhere, such as "
+                                                        + customer,
+                                                "run foreshard pause, insert those rows at their customers' homes, and delete them here")));
+            }
+        }
+        return findings;
     }
 
     static List<Sequence> sequences(Connection connection, String settings) throws SQLException {
-        return Statements.list(connection, SEQUENCES, row -> sequence(connection, row), settings);
-    }
-
-    /** The group as JSON, in the form that {@code obstacles.sql} describes. */
-    static String settings(Connection connection, TableGroupConfiguration group, String mover) throws SQLException {
-        ObjectNode settings = new ObjectMapper().createObjectNode();
-        settings.put("key", group.key()).put("mover", mover).put("may_silence", maySilence(connection, mover));
-        ArrayNode tables = settings.putArray("tables");
-        for (GroupedTable table : group.tables()) {
-            ObjectNode one = tables.addObject().put("name", quoted(table.name()));
-            if (table.throughOrNull() != null) {
-                one.put("through", quoted(table.throughOrNull()));
-            } else {
-                one.put("key", table.keyOrNull() == null ? group.key() : table.keyOrNull());
-            }
-        }
-        ArrayNode stay = settings.putArray("stay");
-        group.stay().forEach(table -> stay.add(quoted(table)));
-        ArrayNode shared = settings.putArray("shared");
-        group.shared().forEach(table -> shared.add(quoted(table)));
-        return settings.toString();
-    }
-
-    private static boolean maySilence(Connection connection, String mover) throws SQLException {
-        String right = connection.getMetaData().getDatabaseMajorVersion() >= FIRST_VERSION_WITH_PARAMETER_RIGHTS
-                ? "has_parameter_privilege(oid, 'session_replication_role', 'SET')"
-                : "rolsuper";
-        return Statements.one(
+        return Statements.list(
                 connection,
-                "SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = ? AND " + right + ")",
-                row -> row.getBoolean(1),
-                mover);
-    }
-
-    private static String quoted(String table) {
-        return Arrays.stream(table.split("\\."))
-                .map(part -> '"' + part.replace("\"", "\"\"") + '"')
-                .collect(Collectors.joining("."));
+                "WITH fed AS (" + Scripts.query("counters.sql", settings) + ") " + SEQUENCES,
+                row -> sequence(connection, row));
     }
 
     /** A row that was there before a constraint was added NOT VALID cannot be inserted anywhere. */
@@ -170,6 +180,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
                         row.getLong(5),
                         position.getLong(1),
                         position.getBoolean(2),
-                        position.getLong(3)));
+                        position.getLong(3),
+                        row.getBoolean(7)));
     }
 }

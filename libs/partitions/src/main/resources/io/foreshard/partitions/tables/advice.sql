@@ -45,9 +45,23 @@ UNION ALL
     FROM shared s JOIN pg_attribute a ON a.attrelid = s.id AND a.attname = $1 ->> 'key' AND a.attname <> 'id'
     WHERE NOT EXISTS (SELECT FROM pg_constraint f JOIN member m ON m.id = f.confrelid WHERE f.conrelid = s.id)
 UNION ALL
-    SELECT 'WARNING', format('unique index %s does not hold the customer: each partition enforces it by itself, and a customer cannot move to where its '
-        'value is taken', id), format('make sure that no two partitions give out the same value, then: COMMENT ON INDEX %s IS ''unique across regions'';', id)
-    FROM regional WHERE NOT is_shared AND NOT is_primary
+    SELECT 'WARNING', format('%s not hold the customer: each partition enforces it by itself, and a customer cannot move to where its value is taken',
+            format(CASE count(*) WHEN 1 THEN 'unique index %s does' ELSE 'each of the unique indexes %s does' END, string_agg(id::text, ', ' ORDER BY id::text COLLATE "C"))),
+        format('make sure that no two partitions give out the same value, then: COMMENT ON INDEX %s IS ''unique across regions'';',
+            CASE count(*) WHEN 1 THEN min(id::text) ELSE '…' END)
+    FROM regional WHERE NOT is_shared AND NOT is_primary HAVING count(*) > 0
+    UNION ALL
+    SELECT 'WARNING', format('table %s is partitioned by a list of customers: a customer moves only to where it has a partition', m.id),
+        format('CREATE TABLE … PARTITION OF %s DEFAULT;', m.id)
+    FROM member m JOIN pg_partitioned_table p ON p.partrelid = m.id WHERE p.partstrat = 'l' AND p.partattrs[0] = m.key_number AND p.partdefid = 0
+    UNION ALL
+    SELECT 'BLOCKS', format(CASE WHEN a.attnum IS NULL THEN 'the look-up %s names no column' ELSE 'the look-up %s has no index, so each value would read the whole table' END, l.key),
+        CASE WHEN a.attnum IS NULL THEN 'correct lookUps: in foreshard.yaml'
+            ELSE format('CREATE INDEX CONCURRENTLY ON %s (%s);', a.attrelid::regclass, format(CASE WHEN ignores_case THEN 'lower(%I)' ELSE '%I' END, a.attname)) END
+    FROM jsonb_each($1 -> 'look_ups') l CROSS JOIN jsonb_to_record(l.value) AS v ("table" text, "column" name, ignores_case boolean)
+    LEFT JOIN pg_attribute a ON a.attrelid = to_regclass(v."table") AND a.attname = v."column"
+    WHERE NOT EXISTS (SELECT FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisvalid AND i.indpred IS NULL AND CASE WHEN ignores_case
+        THEN replace(pg_get_indexdef(i.indexrelid, 1, true), '::text', '') = format('lower(%I)', a.attname) ELSE i.indkey[0] = a.attnum END)
 UNION ALL
     SELECT 'WARNING', format('these primary keys hold neither the customer nor a uuid or a number of a sequence, and a customer cannot move to where its '
         'id is taken: %s', string_agg(id::text, ', ' ORDER BY id::text COLLATE "C")),

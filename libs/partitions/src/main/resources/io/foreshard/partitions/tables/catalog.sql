@@ -228,8 +228,15 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.definition(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_shared text[] := foreshard_tables.shared_tables(p_group);
+    v_tables regclass[] := ARRAY(SELECT to_regclass(name) FROM foreshard_tables.member WHERE table_group = p_group UNION SELECT to_regclass(unnest(v_shared)));
 BEGIN
     RETURN (SELECT jsonb_agg(fact) FROM (
+        SELECT unnest(foreshard_tables.history(p_group))
+        UNION ALL
+        SELECT foreshard_tables.type_facts(v_tables)
+        UNION ALL
+        SELECT foreshard_tables.time_facts(v_tables)
+        UNION ALL
         SELECT format('table %s is in the group by %s', m.name, coalesce('its column ' || m.key,
             'its reference ' || array_to_string(m.link_columns, ', ') || ' to ' || m.parent))
         FROM foreshard_tables.member m WHERE m.table_group = p_group
@@ -280,10 +287,11 @@ BEGIN
 END
 $$;
 
--- A number that changes with every change of the tables, also if it was undone: a fence that was off for a moment has missed writes.
+-- A number that changes with every schema migration and every change of the tables, also if it was undone: a fence that was off for a moment has missed writes.
 CREATE OR REPLACE FUNCTION foreshard_tables.stamp(p_group text) RETURNS numeric LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT sum(foreshard_tables.checksum(concat_ws(' ', c.oid, c.relname, c.relfilenode, c.relrowsecurity, c.relforcerowsecurity,
+    RETURN foreshard_tables.checksum(foreshard_tables.history(p_group)::text) + (
+        SELECT sum(foreshard_tables.checksum(concat_ws(' ', c.oid, c.relname, c.relfilenode, c.relrowsecurity, c.relforcerowsecurity,
             CASE WHEN NOT c.relispartition THEN foreshard_tables.shape(c.oid) END,
             (SELECT sum(a.xmin::text::bigint) FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum > 0),
             (SELECT sum(t.xmin::text::bigint) FROM pg_trigger t WHERE t.tgrelid = c.oid),
@@ -304,5 +312,16 @@ BEGIN
         SELECT i.id, t.root FROM tree t, LATERAL (SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = t.id OFFSET 0) i (id)
         WHERE pg_partition_root(t.id) IS NOT NULL
     ) SELECT id, root FROM tree;
+END
+$$;
+
+-- An installed group, as the parameter of obstacles() without the fields about the current user.
+CREATE OR REPLACE FUNCTION foreshard_tables.settings(p_group text) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT coalesce(o.options, '{"is_upgraded": true}') || jsonb_build_object(
+            'key', g.key, 'stay', coalesce(g.stay, '{}'), 'shared', coalesce(g.shared, '{}'), 'tables', (
+            SELECT coalesce(jsonb_agg(jsonb_build_object('name', m.name, 'key', m.key, 'through', m.parent)), '[]')
+            FROM foreshard_tables.member m WHERE m.table_group = g.name))
+        FROM foreshard_tables.table_group g LEFT JOIN foreshard_tables.group_options o ON o.table_group = g.name WHERE g.name = p_group);
 END
 $$;

@@ -72,3 +72,49 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.close_group(p_group text, p_heir text) RETURNS void LANGUAGE sql SET lock_timeout = '250ms' AS $$
     SELECT foreshard_tables.settle(p_group, p_heir) FROM foreshard_tables.table_group WHERE name = p_group AND home = partition
 $$;
+
+-- The customers, at most two, who have this value in a column of lookUps:. A value that the column cannot hold has none, and raises no error that would
+-- bring it into the server's log.
+CREATE OR REPLACE FUNCTION foreshard_tables.look_up_customers(p_group text, p_look_up text, p_value text) RETURNS SETOF text
+LANGUAGE plpgsql STABLE SET enable_seqscan = off AS $$
+DECLARE
+    v jsonb := (SELECT options -> 'look_ups' -> p_look_up FROM foreshard_tables.group_options WHERE table_group = p_group);
+BEGIN
+    IF v IS NULL THEN
+        PERFORM foreshard_tables.refuse(format('the look-up %s is not installed; run foreshard tables install %s', p_look_up, p_group));
+    END IF;
+    RETURN QUERY EXECUTE format('SELECT DISTINCT customer COLLATE "default" FROM (SELECT %s FROM %s t WHERE %s LIMIT 100) c (customer) WHERE customer IS NOT NULL LIMIT 2',
+        foreshard_tables.customer_of(p_group, v ->> 'table', 't'), v ->> 'table',
+        CASE WHEN v -> 'ignores_case' = 'true' THEN format('lower(t.%I) = lower($1)', v ->> 'column')
+            ELSE format('t.%I %s $1::%s', v ->> 'column', foreshard_tables.equals((v ->> 'table')::regclass, v ->> 'column'),
+                format_type(foreshard_tables.base_type((v ->> 'table')::regclass, v ->> 'column'), -1)) END)
+    USING p_value;
+EXCEPTION WHEN data_exception THEN
+    RETURN;
+END
+$$;
+
+-- The tables outside all groups that name a customer in the group's key column, as far as the owner of the group's tables can see.
+CREATE OR REPLACE FUNCTION foreshard_tables.tables_naming(p_group text, p_customer text) RETURNS SETOF text
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    v_table record;
+    v_names boolean;
+BEGIN
+    FOR v_table IN SELECT c.oid::regclass AS id, g.key
+        FROM foreshard_tables.table_group g JOIN pg_attribute a ON a.attname = g.key::name JOIN pg_class c ON c.oid = a.attrelid
+        WHERE g.name = p_group AND g.key <> 'id' AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'm') AND c.relispopulated AND NOT c.relispartition
+            AND c.relnamespace::regnamespace::text !~ '^(pg_|foreshard(_tables)?$)' AND c.oid::regclass::text NOT IN (SELECT name FROM foreshard_tables.member)
+            AND has_schema_privilege(c.relnamespace, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+        ORDER BY c.relname
+    LOOP
+        BEGIN
+            EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %I %s %L)', v_table.id, v_table.key, foreshard_tables.equals(v_table.id, v_table.key), p_customer)
+            INTO v_names;
+        EXCEPTION WHEN data_exception OR undefined_function THEN
+            v_names := false; -- the column cannot hold this customer
+        END;
+        IF v_names THEN RETURN NEXT v_table.id::text; END IF;
+    END LOOP;
+END
+$$;

@@ -59,7 +59,8 @@ BEGIN
     END LOOP;
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I;'
-        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged TO %1$I', p_mover);
+        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged, foreshard_tables.old_row TO %1$I;'
+        ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options TO %1$I', p_mover);
 END
 $$;
 
@@ -71,6 +72,36 @@ CREATE OR REPLACE FUNCTION foreshard_tables.configured_shared(p_settings jsonb) 
     SELECT ARRAY(SELECT DISTINCT coalesce(foreshard_tables.qualified(value), value) FROM jsonb_array_elements_text(p_settings -> 'shared') ORDER BY 1)
 $$;
 
+-- The part of group_options that comes from the configuration.
+CREATE OR REPLACE FUNCTION foreshard_tables.configured_options(p_settings jsonb) RETURNS jsonb LANGUAGE sql STABLE AS $$
+    SELECT jsonb_build_object('patterns', coalesce(p_settings -> 'patterns', '[]'), 'ignore', coalesce(p_settings -> 'ignore', '[]'),
+        'sets_aside', p_settings -> 'sets_aside', 'look_ups', (
+        SELECT coalesce(jsonb_object_agg(key, value || jsonb_build_object('table', foreshard_tables.qualified(value ->> 'table'))), '{}')
+        FROM jsonb_each(p_settings -> 'look_ups')))
+$$;
+
+-- The first installation takes the tables that it finds as classified, so that only later ones stop the moves. An upgrade does so with free sequences too.
+CREATE OR REPLACE FUNCTION foreshard_tables.record_options(p_group text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_upgrade jsonb := jsonb_build_object('is_upgraded', EXISTS (SELECT FROM foreshard_tables.table_group WHERE name = p_group));
+BEGIN
+    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) WHERE table_group = p_group;
+    IF NOT FOUND THEN
+        INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || v_upgrade || jsonb_build_object('known', ARRAY(
+            SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid IN (
+                SELECT subject FROM foreshard_tables.obstacles(p_settings - 'known' || v_upgrade) WHERE effect = 'RECORDED'
+                UNION SELECT sequence FROM foreshard_tables.counters(p_settings) WHERE relation IS NULL AND v_upgrade -> 'is_upgraded' = 'true'))));
+    END IF;
+END
+$$;
+
+-- The functions of an earlier release neither note a departure, nor forget the rows that were set aside when they delete or replace an old copy.
+CREATE OR REPLACE FUNCTION foreshard_tables.catch_up_on_departures(p_group text) RETURNS void LANGUAGE sql AS $$
+    SELECT foreshard_tables.forget_old_copy(p_group, customer) FROM foreshard_tables.old_copy c JOIN foreshard_tables.owner o USING (table_group, customer)
+    WHERE table_group = p_group AND (o.copied IS NULL OR o.arrived > coalesce(c.arrived, '-infinity'));
+    SELECT foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.away WHERE table_group = p_group;
+$$;
+
 -- Puts the fence on the tables of a group, in place of an earlier one. p_settings is the parameter of obstacles(). Its tables are, for example,
 -- [{"name": "orders", "key": "customer_id"}, {"name": "order_lines", "through": "orders"}].
 CREATE OR REPLACE FUNCTION foreshard_tables.install(p_group text, p_partition text, p_home text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
@@ -78,6 +109,7 @@ DECLARE
     v_renamed record;
     v_grant text;
 BEGIN
+    PERFORM foreshard_tables.record_options(p_group, p_settings), foreshard_tables.catch_up_on_departures(p_group);
     PERFORM foreshard_tables.lock_tables(p_group, ARRAY(SELECT name::regclass FROM jsonb_to_recordset(p_settings -> 'tables') AS t (name text)));
     -- An earlier release kept no manifests of the copies that it made.
     UPDATE foreshard_tables.owner SET copied = 'null'
@@ -133,11 +165,14 @@ CREATE OR REPLACE FUNCTION foreshard_tables.installation_fault(p_group text, p_s
         -- Only a table that the installed group still takes for an obstacle counts: the tables of all other groups stay, too.
         SELECT min(format('table %s was added to stay: or to another group since the installation', foreshard_tables.qualified(s.name)))
         FROM jsonb_array_elements_text(p_settings -> 'stay') s (name), foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o
-        WHERE o.subject = to_regclass(s.name) AND o.effect = 'MOVES' AND NOT EXISTS (
+        WHERE o.subject = to_regclass(s.name) AND o.effect = 'UNLISTED' AND NOT EXISTS (
             SELECT FROM foreshard_tables.table_group g, unnest(g.stay) known WHERE g.name = p_group AND to_regclass(known) = o.subject)
     ), (
         SELECT 'the tables under shared: are other ones than at the installation'
         WHERE foreshard_tables.shared_tables(p_group) <> foreshard_tables.configured_shared(p_settings)
+    ), (
+        SELECT 'ignore:, lookUps:, setAside: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
+        WHERE table_group = p_group AND options <> options || foreshard_tables.configured_options(p_settings)
     ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'))
 $$;
 

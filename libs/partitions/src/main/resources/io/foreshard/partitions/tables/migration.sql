@@ -8,14 +8,16 @@ BEGIN
         SELECT 'SELECT c.key::text, o.role FROM (SELECT DISTINCT key FROM (' || string_agg(format(
             '(SELECT DISTINCT %1$s AS key FROM %2$s t WHERE %1$s IS NOT NULL AND (%3$L = '''' OR %1$s > nullif(%3$L, '''')::%4$s) ORDER BY 1 LIMIT %5$s)',
             k.value, k.name, p_after, k.type, p_limit), ' UNION ALL ')
-            || format(') k ORDER BY key LIMIT %s) c LEFT JOIN foreshard_tables.owner o ON o.table_group = %L AND o.customer = c.key::text ORDER BY c.key',
-                p_limit, p_group)
+            || format(' UNION ALL SELECT customer::%3$s FROM foreshard_tables.old_copy WHERE table_group = %2$L AND layout IS NOT NULL) k '
+                'WHERE %4$L = '''' OR key > nullif(%4$L, '''')::%3$s ORDER BY key LIMIT %1$s) c '
+                'LEFT JOIN foreshard_tables.owner o ON o.table_group = %2$L AND o.customer = c.key::text COLLATE "default" ORDER BY c.key',
+                p_limit, p_group, min(k.type), p_after)
         FROM foreshard_tables.key_values(p_group) k);
 END
 $$;
 
 -- What a migration needs to know of a customer. known: whether the key column can hold such a customer. seen: another number after each change of the
--- owner record, and 0 without one. held_rows, held_bytes: what is here, counted up to p_limit rows.
+-- owner record, and 0 without one. held_rows, held_bytes: what is here or set aside, counted up to p_limit rows.
 CREATE OR REPLACE FUNCTION foreshard_tables.state(
     p_group text, p_customer text, p_limit integer, OUT known boolean, OUT role text, OUT epoch bigint, OUT version bigint, OUT fence_epoch bigint,
     OUT fence_claim bigint, OUT closed boolean, OUT inherited boolean, OUT successor text, OUT seen bigint, OUT held_rows bigint, OUT held_bytes bigint)
@@ -39,6 +41,9 @@ BEGIN
         held_rows := held_rows + v_rows;
         held_bytes := held_bytes + v_bytes;
     END LOOP;
+    -- This comes last, so that rows which are being set aside at this moment are not missed.
+    SELECT held_rows + count(*), held_bytes + coalesce(sum(pg_column_size(r.content)), 0) INTO held_rows, held_bytes
+    FROM (SELECT content FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer LIMIT p_limit - held_rows) r;
     IF p_limit > 0 AND held_rows = 0 THEN
         PERFORM foreshard_tables.require_visible(p_group);
     END IF;
@@ -112,6 +117,12 @@ BEGIN
         PERFORM foreshard_tables.begin_writing(p_group, p_customer, true);
         PERFORM foreshard_tables.delete_old_copy(p_group, p_customer);
     END IF;
+    IF p_copy IN ('REHEARSE', 'TAKE') THEN
+        PERFORM foreshard_tables.advance_sequences(p_group, (p_rows -> 'sequences')::jsonb, true);
+    END IF;
+    IF p_role = 'PREPARED' AND v_before.role <> 'PREPARED' THEN
+        PERFORM foreshard_tables.require_no_migration(p_group);
+    END IF;
     UPDATE foreshard_tables.owner o
     SET role = p_role, epoch = p_epoch, version = p_version, fence_epoch = p_fence_epoch, fence_claim = p_fence_claim, closed = p_closed,
         inherited = p_inherited, successor = p_successor, left_for = coalesce(o.successor, o.left_for),
@@ -122,6 +133,9 @@ BEGIN
             WHEN p_role = 'PREPARED' AND o.role <> 'PREPARED' THEN coalesce(nullif(current_setting('foreshard.arrived', true), ''), 'null')::jsonb
             ELSE o.copied END
     WHERE o.table_group = p_group AND o.customer = p_customer;
+    IF p_role = 'RELEASED' THEN
+        PERFORM foreshard_tables.note_departure(p_group, p_customer);
+    END IF;
     IF p_drains AND p_role = 'FROZEN' AND v_before.log IS NULL THEN
         BEGIN
             copied := foreshard_tables.export_rows(p_group, p_customer, p_limit, p_bytes);

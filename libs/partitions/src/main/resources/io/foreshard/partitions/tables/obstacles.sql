@@ -1,16 +1,20 @@
 -- What keeps the rows of a group from moving safely, each with its way out. This one query reads only the catalog. It runs for `tables check`, before
 -- anything is installed, and as the function foreshard_tables.obstacles in every move and every deletion.
 -- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key, stay and shared: as in the configuration; mover: the role that migrations use;
--- may_silence: whether that role may set session_replication_role.
+-- may_silence: whether that role may set session_replication_role; patterns: those of stay, for LIKE; known: the unlisted tables that the first
+-- installation has found, or null before it; is_upgraded: whether a release that recorded none has installed the group first.
 -- The effect of a finding is one of these:
 --   ALL      nothing moves, and no old copy is deleted
 --   MOVES    nothing moves
+--   UNLISTED as MOVES, and no customer is erased
+--   RECORDED the first installation adds the subject to known
 --   GRANT    as ALL, but the current user can run the remedy, and the installation does
 --   UPDATE   a move cannot update rows of the subject, which only the copy of a large customer may need
 --   SILENCE  moves have to switch off the application's triggers and rules, and may
 WITH RECURSIVE parameter AS (
     SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id
-    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean)
+    FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean,
+        patterns text[], known text[], is_upgraded boolean)
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
@@ -28,13 +32,26 @@ WITH RECURSIVE parameter AS (
 ), part AS (
     SELECT root, id FROM receiving WHERE NOT is_shared
 ), staying AS (
-    SELECT to_regclass(name) AS id FROM parameter, unnest(stay) name WHERE to_regclass(name) IS NOT NULL
+    -- to_regclass() would fail for a schema that the current user may not use.
+    SELECT c.oid::regclass AS id FROM parameter, unnest(stay) name, parse_ident(name) parts, pg_class c
+    WHERE c.relname = parts[cardinality(parts)]::name
+        AND CASE cardinality(parts) WHEN 1 THEN pg_table_is_visible(c.oid) ELSE c.relnamespace = to_regnamespace(quote_ident(parts[1])) END
 ), reference AS (
     SELECT * FROM (
         SELECT f.conrelid, f.confrelid, f.conkey, f.confkey, f.conpfeqop, f.confdeltype, coalesce(pg_partition_root(f.conrelid), f.conrelid::regclass) AS child,
             coalesce(pg_partition_root(f.confrelid), f.confrelid::regclass) AS parent
         FROM pg_constraint f WHERE f.contype = 'f' AND f.conparentid = 0) f
     WHERE conrelid IN (SELECT id FROM receiving) OR confrelid IN (SELECT id FROM part)
+), unlisted AS (
+    -- The application's tables that are in no list and do not reference the group. A column named id says nothing about customers.
+    SELECT c.oid::regclass AS id, c.relname, n.nspname, p.key <> 'id' AND c.relnamespace IN (SELECT relnamespace FROM member)
+        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name)
+        AND (p.is_upgraded IS NOT TRUE OR c.oid NOT IN (SELECT parent FROM reference)) AS has_key
+    FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
+        AND NOT (n.nspname = 'foreshard' AND c.relnamespace NOT IN (SELECT relnamespace FROM member))
+        AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT child FROM reference)
+        AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
 ), link AS (
     -- Of the foreign keys to the parent, the one with the fewest columns counts.
     SELECT m.id, m.parent, coalesce(f.links, 0) AS links, f.conkey, f.conpfeqop FROM member m LEFT JOIN LATERAL (
@@ -69,7 +86,7 @@ WITH RECURSIVE parameter AS (
     WHERE confdeltype NOT IN ('a', 'r') AND conrelid NOT IN (SELECT id FROM part) AND confrelid IN (SELECT id FROM part)
 ), reaction AS (
     SELECT w.root, format('trigger %I of %s', t.tgname, w.root) AS what, t.tgenabled AS enabled, t.tgtype & 13 = 1 AS only_updates,
-        format('ALTER TABLE %s ENABLE TRIGGER %I;', w.root, t.tgname) AS enabling, true AS is_trigger
+        format('ALTER TABLE %s ENABLE TRIGGER %I;', w.root, t.tgname) AS enabling, true AS is_trigger, pg_get_triggerdef(t.oid) || p.prosrc LIKE '%foreshard.moving%' AS has_other_condition
     FROM written w JOIN pg_trigger t ON t.tgrelid = w.id JOIN pg_proc p ON p.oid = t.tgfoid
     WHERE (NOT t.tgisinternal OR t.tgparentid <> 0 AND p.proname !~ '^(RI_FKey_|unique_key_recheck)') -- before version 15, a partition's copy is internal
         AND t.tgenabled <> 'D' AND t.tgtype & w.events <> 0 AND (w.has_rows OR t.tgtype & 1 = 0)
@@ -80,7 +97,7 @@ WITH RECURSIVE parameter AS (
         AND regexp_replace(p.prosrc, '\s', '', 'g') !~* ('^BEGINIF(coalesce\()?current_setting\(''foreshard\.moving'',true\)(,''''\))?(<>|!=)''''THEN'
             || 'RETURN(NEW|OLD|NULL|coalesce\(NEW,OLD\));')
     UNION
-    SELECT w.root, format('rule %I of %s', r.rulename, w.root), r.ev_enabled, false, format('ALTER TABLE %s ENABLE RULE %I;', w.root, r.rulename), false
+    SELECT w.root, format('rule %I of %s', r.rulename, w.root), r.ev_enabled, false, format('ALTER TABLE %s ENABLE RULE %I;', w.root, r.rulename), false, false
     FROM written w JOIN pg_rewrite r ON r.ev_class = w.id WHERE r.ev_type <> '1' AND r.ev_enabled <> 'D'
 ), needed (id, privilege, columns, effect) AS (
     SELECT id, unnest('{SELECT, INSERT, UPDATE, DELETE}'::text[]), NULL::name, 'ALL' FROM member
@@ -169,7 +186,7 @@ UNION ALL
             AND d.attnum = ANY (i.indkey[0:i.indnkeyatts - 1])))
     GROUP BY l.parent, c.names
 UNION ALL
-    SELECT 'MOVES', f.child, format('%s references %s and is not in the group: its rows would stay behind', f.child, f.parent), format('%s, or to stay: '
+    SELECT 'UNLISTED', f.child, format('%s references %s and is not in the group: its rows would stay behind', f.child, f.parent), format('%s, or to stay: '
         'if its rows are not to move; then run foreshard tables install', CASE
             WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = f.child AND attname = p.key AND p.key <> 'id') THEN format('add %s to tables:', f.child)
             ELSE format('add {table: %s, through: %s} to tables:', f.child, f.parent) END)
@@ -196,18 +213,30 @@ UNION ALL
         SELECT 'is filled by a subscription, which would stop at a row that a move has copied', ''
         WHERE EXISTS (SELECT FROM receiving r JOIN pg_subscription_rel ON srrelid = r.id WHERE r.root = s.id)) o (problem, remedy)
 UNION ALL
-    -- A column named id says nothing about customers.
-    SELECT 'MOVES', c.oid, format('table %s has the column %s and is not in the group: its rows would stay behind', c.oid::regclass, p.key),
-        format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', c.oid::regclass)
-    FROM parameter p, pg_class c
-    WHERE p.key <> 'id' AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relnamespace IN (SELECT relnamespace FROM member)
-        AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT unnest(ARRAY[child, parent]) FROM reference)
-        AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name)
-        AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
+    SELECT 'UNLISTED', id, format('table %s has the column %s and is not in the group: its rows would stay behind', id, key),
+        format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
+    FROM parameter, unlisted WHERE has_key
+    UNION ALL
+    SELECT CASE WHEN known IS NULL THEN 'RECORDED' ELSE 'UNLISTED' END, id,
+        format('table %s is new and in no list of the group, so it may hold rows of customers that would stay behind', id),
+        'add it to tables:, shared: or stay:, and run foreshard tables install'
+    FROM parameter, unlisted
+    WHERE NOT has_key AND (format('%I.%I', nspname, relname) = ANY (known) OR relname LIKE ANY (patterns) OR nspname || '.' || relname LIKE ANY (patterns)) IS NOT TRUE
+        AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = id)
+        AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = id AND deptype = 'e')
+    UNION ALL
+    SELECT 'MOVES', id, format('column %s of %s holds numbers of transactions, which mean nothing on another server', name, id),
+        'list the table under stay:, or order its rows by a sequence'
+    FROM contained WHERE type IN ('xid'::regtype, 'xid8'::regtype, 'pg_snapshot'::regtype, 'txid_snapshot'::regtype)
+    UNION ALL
+    SELECT 'MOVES', p.root, format('table %s is filled by a subscription, whose rows would keep arriving here after a move', p.root),
+        'take it out of the subscription, or list it under stay:'
+    FROM part p JOIN pg_subscription_rel ON srrelid = p.id
 UNION ALL
     SELECT CASE WHEN may_silence THEN 'SILENCE' WHEN only_updates THEN 'UPDATE' ELSE 'ALL' END, root,
         CASE WHEN only_updates THEN format('%s would run for rows that are updated while a large customer is copied, which ends such a move', what)
-            ELSE format('%s would run for the rows that a move inserts and deletes', what) END,
+            ELSE format('%s would run for the rows that a move inserts and deletes', what) END
+            || CASE WHEN has_other_condition THEN ', as far as can be shown: its condition on foreshard.moving is not recognized' ELSE '' END,
         concat_ws(' or ', CASE WHEN current_setting('server_version_num')::integer >= 150000
                 THEN format('as a superuser: GRANT SET ON PARAMETER session_replication_role TO %I;', mover)
                 ELSE format('upgrade to PostgreSQL 15 and GRANT SET ON PARAMETER session_replication_role TO %I;', mover) END,

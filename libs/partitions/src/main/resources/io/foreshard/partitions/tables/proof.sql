@@ -26,6 +26,9 @@ BEGIN
         set_config('extra_float_digits', '1', true), set_config('bytea_output', 'hex', true), set_config('lc_monetary', 'C', true),
         set_config('xmloption', 'content', true), set_config('array_nulls', 'on', true), set_config('row_security', 'on', true),
         set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true);
+    -- A function in a check may rely on the application's search path.
+    PERFORM set_config('search_path', concat_ws(', ', nullif(current_setting('search_path'), ''), string_agg(quote_ident(home), ', ' ORDER BY home)), true)
+    FROM (SELECT DISTINCT (parse_ident(name))[1] FROM foreshard_tables.member) s (home) WHERE home <> ALL (current_schemas(false)) HAVING count(*) > 0;
 END
 $$;
 
@@ -81,9 +84,7 @@ BEGIN
     EXCEPTION WHEN insufficient_privilege THEN
         v_may_silence := current_setting('session_replication_role') = 'replica';
     END;
-    RETURN (SELECT jsonb_build_object('key', g.key, 'stay', g.stay, 'shared', g.shared, 'mover', current_user, 'may_silence', v_may_silence, 'tables', (
-            SELECT jsonb_agg(jsonb_build_object('name', m.name, 'key', m.key, 'through', m.parent)) FROM foreshard_tables.member m WHERE m.table_group = g.name))
-        FROM foreshard_tables.table_group g WHERE g.name = p_group);
+    RETURN foreshard_tables.settings(p_group) || jsonb_build_object('mover', current_user, 'may_silence', v_may_silence);
 END
 $$;
 
@@ -102,7 +103,7 @@ BEGIN
     EXCEPTION WHEN syntax_error_or_access_rule_violation OR invalid_schema_name THEN
         v_unlocked := SQLERRM; -- the checks below have a better explanation
     END;
-    SELECT array_agg(o.problem || '; ' || o.remedy) FILTER (WHERE o.effect IN ('ALL', 'GRANT') OR o.effect = 'MOVES' AND NOT p_deletes),
+    SELECT array_agg(o.problem || '; ' || o.remedy) FILTER (WHERE o.effect IN ('ALL', 'GRANT') OR o.effect IN ('MOVES', 'UNLISTED') AND NOT p_deletes),
         coalesce(jsonb_agg(o) FILTER (WHERE o.effect IN ('UPDATE', 'SILENCE')), '[]')
     INTO v_obstacles, v_others FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o;
     PERFORM foreshard_tables.refuse(coalesce(
@@ -123,7 +124,9 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.require_definition(p_group text, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse('the two partitions differ: '
-        || string_agg(difference, ', and ') || '; finish the schema change in all partitions, and run foreshard tables install if it changed the group')
+        || string_agg(difference, ', and ') || '; finish the schema change in all partitions, and run foreshard tables install if it changed the group'
+        || CASE WHEN bool_or(difference ~ 'gets the local time') THEN '; give both the same zone with ALTER DATABASE … SET timezone' ELSE '' END
+        || CASE WHEN bool_or(difference ~ 'records \d+ schema migrations') THEN '; list a history that differs for good under ignore:' ELSE '' END)
     FROM (SELECT coalesce(here || ' only at the target', there || ' only at the source')
         FROM jsonb_array_elements_text(foreshard_tables.definition(p_group)) here FULL JOIN jsonb_array_elements_text(p_source) there ON here = there
         WHERE here IS NULL OR there IS NULL ORDER BY 1 LIMIT 3) d (difference);
@@ -207,9 +210,29 @@ CREATE OR REPLACE FUNCTION foreshard_tables.require_equal(p_group text, p_custom
 LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse(min(format('the copy of table %s differs from the source (%s rows here, %s there, compared by checksum); look for '
-        'generated columns, types or triggers that differ between the partitions', key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'))))
+        'generated columns, types or triggers that differ between the partitions%s', key, coalesce(here.value ->> 'count', '0'),
+        coalesce(there.value ->> 'count', '0'), (SELECT '; each server computes ' || string_agg(name, ', ') || ' itself, so give both the same version of PostgreSQL'
+            FROM foreshard_tables.table_columns(key) WHERE place IS NULL))))
     FROM jsonb_each(foreshard_tables.manifest(p_selection)) here FULL JOIN jsonb_each(p_evidence -> 'manifest') there USING (key)
     WHERE here.value IS DISTINCT FROM there.value;
     PERFORM foreshard_tables.require_same_references(p_group, p_customer, p_selection, p_evidence -> 'shared');
+END
+$$;
+
+-- Names a foreign key whose parent row is missing for a row of the customer, or is null. PostgreSQL checks none while the triggers are switched off.
+CREATE OR REPLACE FUNCTION foreshard_tables.dangling_key(p_group text, p_customer text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+    f record;
+    v_dangles boolean;
+BEGIN
+    FOR f IN SELECT k.*, s.value AS condition
+        FROM foreshard_tables.foreign_keys(p_group) k JOIN jsonb_each_text(foreshard_tables.all_rows(p_group, p_customer)) s ON s.key = k.child
+        WHERE current_setting('session_replication_role') = 'replica'
+    LOOP
+        EXECUTE format('SELECT EXISTS (SELECT FROM (SELECT * FROM %s t WHERE %s) c WHERE ROW(%s) IS NOT NULL AND NOT EXISTS (SELECT FROM %s p WHERE %s))',
+            f.child, f.condition, f.child_columns, f.parent, f.matches) INTO v_dangles;
+        IF v_dangles THEN RETURN f.name; END IF;
+    END LOOP;
+    RETURN NULL;
 END
 $$;

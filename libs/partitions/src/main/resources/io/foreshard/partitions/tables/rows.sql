@@ -3,7 +3,8 @@
 -- cycles included, and an action finds nothing left to do.
 
 -- Begins a transaction that writes a customer's rows past the fence, with the application's triggers switched off if it has any.
-CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean) RETURNS void LANGUAGE plpgsql AS $$
+-- p_deletes is that of require_safe(), and p_step is what consumers of changes read.
+CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean, p_step text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_findings jsonb := foreshard_tables.require_safe(p_group, p_deletes);
 BEGIN
@@ -14,8 +15,12 @@ BEGIN
     SET CONSTRAINTS ALL DEFERRED;
     -- For consumers of logical decoding, this comes before the transaction's changes of the application's tables.
     PERFORM pg_logical_emit_message(true, 'foreshard',
-        json_build_object('group', p_group, 'customer', p_customer, 'step', CASE WHEN p_deletes THEN 'delete' ELSE 'arrive' END)::text);
+        json_build_object('group', p_group, 'customer', p_customer, 'step', p_step)::text);
 END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean) RETURNS void LANGUAGE sql AS $$
+    SELECT foreshard_tables.begin_writing(p_group, p_customer, p_deletes, CASE WHEN p_deletes THEN 'delete' ELSE 'arrive' END)
 $$;
 
 -- The selected rows by table; the result is null if there are more, or more bytes.
@@ -133,6 +138,14 @@ $$;
 
 -- Deletes the rows that an earlier stay or an aborted move has left, and nothing else. It needs begin_writing().
 CREATE OR REPLACE FUNCTION foreshard_tables.delete_old_copy(p_group text, p_customer text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM foreshard_tables.forget_old_copy(p_group, p_customer);
+    PERFORM foreshard_tables.delete_from_tables(p_group, p_customer);
+END
+$$;
+
+-- The same for those of them that are still in the application's tables.
+CREATE OR REPLACE FUNCTION foreshard_tables.delete_from_tables(p_group text, p_customer text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_copied jsonb := (SELECT copied FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer);
     v_selection jsonb := foreshard_tables.occupied(foreshard_tables.all_rows(p_group, p_customer));
@@ -223,6 +236,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.begin_arrival(p_group text, p_custom
 BEGIN
     PERFORM foreshard_tables.refuse('the source has the fence of an earlier release; run foreshard tables install') WHERE p_definition IS NULL;
     PERFORM foreshard_tables.begin_writing(p_group, p_customer, false);
+    PERFORM set_config('foreshard.history', foreshard_tables.history(p_group)::text, true);
     PERFORM foreshard_tables.require_definition(p_group, p_definition);
     PERFORM foreshard_tables.delete_old_copy(p_group, p_customer);
 END

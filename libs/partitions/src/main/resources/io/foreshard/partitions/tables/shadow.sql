@@ -44,7 +44,10 @@ $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.copy_out(p_group text, p_customer text, p_table text, p_staged boolean) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT format('COPY (SELECT %s FROM %s t WHERE %s) TO STDOUT', CASE WHEN p_staged THEN format('%L, %s', p_table, f.texts) ELSE f.names END, p_table, condition)
+    RETURN (SELECT format('COPY (SELECT %s FROM %s t WHERE %s) TO STDOUT', CASE WHEN p_staged THEN format('%L, %s', p_table, f.texts) ELSE (
+            -- COPY would print an xml value without its declaration.
+            SELECT string_agg(quote_ident(name) || CASE foreshard_tables.base_type(p_table::regclass, name) WHEN 'xml'::regtype THEN '::text' ELSE '' END, ', ' ORDER BY place)
+            FROM foreshard_tables.table_columns(p_table) WHERE place > 0) END, p_table, condition)
     FROM foreshard_tables.row_format(p_table) f, LATERAL (
         SELECT foreshard_tables.rows_condition(m, p_customer) FROM foreshard_tables.member m WHERE m.table_group = p_group AND m.name = p_table
         UNION ALL
@@ -173,7 +176,7 @@ BEGIN
     IF v_referenced IS NOT NULL THEN
         PERFORM foreshard_tables.require_unreferenced(p_group, p_customer, foreshard_tables.touched_rows(p_group, p_customer, v_referenced, true));
     END IF;
-    RETURN foreshard_tables.evidence(p_group, p_customer, v_selection) || jsonb_build_object('keys', v_keys, 'rows', v_rows);
+    RETURN foreshard_tables.evidence(p_group, p_customer, v_selection) || jsonb_build_object('keys', v_keys, 'rows', v_rows, 'sequences', foreshard_tables.sequences(p_group));
 END
 $$;
 
@@ -239,6 +242,7 @@ BEGIN
     PERFORM foreshard_tables.refuse('the source has the fence of an earlier release; run foreshard tables install') WHERE NOT p_round ? 'keys';
     v_selection := foreshard_tables.touched_rows(p_group, p_customer, p_round -> 'keys', false);
     v_replaced := foreshard_tables.manifest(v_selection);
+    PERFORM foreshard_tables.advance_sequences(p_group, p_round -> 'sequences', false);
     SET CONSTRAINTS ALL DEFERRED;
     PERFORM foreshard_tables.run_together(foreshard_tables.insertions(p_group, foreshard_tables.shared_tables(p_group), p_round -> 'rows'), p_round -> 'rows');
     v_statement := (SELECT 'WITH ' || string_agg(foreshard_tables.replacement(name, condition, place, name = ANY (v_in_place)), ', ')

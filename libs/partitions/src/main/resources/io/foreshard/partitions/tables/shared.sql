@@ -1,7 +1,33 @@
 -- The rows that a customer's rows reference and that are not the customer's. Every move compares them. Those of the tables under shared: are first copied
 -- to a target that lacks them; a move never changes or deletes one.
 
--- Adds to a selection the rows of shared tables that it references, directly or through each other. Tables may reference each other in a circle, so this
+-- The ways from rows of one table (origin) to the rows of a shared table that they need (goal), each with a query that takes the condition on the former
+-- between head and tail. Most follow a foreign key upwards. A shared table to which none of those leads was listed as a part of the rows that it references,
+-- as the rights of a role are, so the way to it leads downwards.
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_ways(p_group text) RETURNS TABLE (origin text, goal text, is_part boolean, head text, tail text)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_shared text[] := foreshard_tables.shared_tables(p_group);
+BEGIN
+    IF v_shared = '{}' THEN
+        RETURN;
+    END IF;
+    RETURN QUERY WITH RECURSIVE keys AS MATERIALIZED (
+        SELECT * FROM foreshard_tables.foreign_keys(p_group) WHERE parent = ANY (v_shared)
+    ), above (name) AS (
+        SELECT parent FROM keys WHERE from_member UNION SELECT k.parent FROM above a JOIN keys k ON k.child = a.name
+    ), wholes (name) AS (
+        TABLE above UNION SELECT k.child FROM wholes w JOIN keys k ON k.parent = w.name WHERE NOT k.from_member
+    )
+    SELECT child, parent, false, format('SELECT p.* FROM (SELECT DISTINCT %s FROM %s t WHERE ', child_columns, child),
+        format(') c, LATERAL (SELECT p.tableoid, p.ctid FROM %s p WHERE %s OFFSET 0) p', parent, matches) FROM keys
+    UNION ALL
+    SELECT parent, child, true, format('SELECT c.tableoid, c.ctid FROM (SELECT * FROM %s t WHERE ', parent), format(') p JOIN %s c ON %s', child, matches)
+    FROM keys WHERE NOT from_member AND parent IN (TABLE wholes) AND child NOT IN (TABLE above);
+END
+$$;
+
+-- Adds to a selection the rows of shared tables that it needs, directly or through each other. Tables may reference each other in a circle, so this
 -- continues until no table gains a row. STABLE: the addresses are those of the caller's snapshot.
 CREATE OR REPLACE FUNCTION foreshard_tables.with_shared(p_group text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -15,16 +41,14 @@ BEGIN
     IF v_shared = '{}' THEN
         RETURN p_selection;
     END IF;
-    v_keys := (SELECT jsonb_agg(f) FROM foreshard_tables.foreign_keys(p_group) f WHERE f.parent = ANY (v_shared));
+    v_keys := (SELECT jsonb_agg(f) FROM foreshard_tables.shared_ways(p_group) f);
     v_grown := ARRAY(SELECT jsonb_object_keys(p_selection));
     WHILE v_grown <> '{}' LOOP
         v_growing := '{}';
-        FOR v_table IN SELECT DISTINCT parent FROM jsonb_to_recordset(v_keys) f (child text, parent text) WHERE child = ANY (v_grown) LOOP
+        FOR v_table IN SELECT DISTINCT goal FROM jsonb_to_recordset(v_keys) f (origin text, goal text) WHERE origin = ANY (v_grown) LOOP
             EXECUTE foreshard_tables.address_query((
-                SELECT 'SELECT DISTINCT * FROM (' || string_agg(format(
-                    'SELECT p.* FROM (SELECT DISTINCT %s FROM %s t WHERE %s) c, LATERAL (SELECT p.tableoid, p.ctid FROM %s p WHERE %s OFFSET 0) p',
-                    child_columns, child, p_selection ->> child, parent, matches), ' UNION ALL ') || ') referenced ORDER BY 1, 2'
-                FROM jsonb_to_recordset(v_keys) f (child text, parent text, child_columns text, matches text) WHERE parent = v_table AND p_selection ? child))
+                SELECT 'SELECT DISTINCT * FROM (' || string_agg(head || (p_selection ->> origin) || tail, ' UNION ALL ') || ') referenced ORDER BY 1, 2'
+                FROM jsonb_to_recordset(v_keys) f (origin text, goal text, head text, tail text) WHERE goal = v_table AND p_selection ? origin))
             INTO v_condition;
             IF v_condition IS DISTINCT FROM p_selection ->> v_table THEN
                 p_selection := p_selection || jsonb_build_object(v_table, v_condition);
@@ -46,16 +70,14 @@ END
 $$;
 
 -- An expression for the checksum of a referenced row t. Each region fills its tables at another moment, so of a time stamp that only records when the row was
--- written, just its presence counts. Its name or a default of the present time shows that. Any other time stamp, such as revoked_at, is data.
+-- written, just its presence counts. Its name shows that. The time of the last login, and the columns under ignore:, do not count at all.
 CREATE OR REPLACE FUNCTION foreshard_tables.reference_checksum(p_table text) RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT format('foreshard_tables.checksum(ROW(%s)::text)', string_agg(format(
-            CASE WHEN c.is_time AND (c.name ~* '^(date|last)?_?(created|inserted|updated|modified)_?(at|on|date|time)?$' OR EXISTS (
-                SELECT FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-                WHERE a.attrelid = to_regclass(p_table) AND a.attname = c.name::name
-                    AND pg_get_expr(d.adbin, d.adrelid) ~* '(now|_timestamp)\(\)|(current_|local)timestamp' AND pg_get_expr(d.adbin, d.adrelid) !~ ' [-+] '))
-            THEN 't.%I IS NULL' ELSE 't.%I' END, c.name), ', ' ORDER BY c.name COLLATE "C"))
-        FROM foreshard_tables.table_columns(p_table) c);
+            CASE WHEN c.is_time AND c.name ~* '^(date|last)?_?(created|inserted|updated|modified)_?(at|on|date|time)?$' THEN 't.%I IS NULL' ELSE 't.%I' END,
+            c.name), ', ' ORDER BY c.name COLLATE "C"))
+        FROM foreshard_tables.table_columns(p_table) c
+        WHERE NOT (c.is_time AND c.name ~* '^(last|current)_?(login|sign_?in|seen)_?(at|on)?$') AND NOT foreshard_tables.is_ignored(to_regclass(p_table), c.name));
 END
 $$;
 
@@ -82,13 +104,30 @@ BEGIN
 END
 $$;
 
--- The result of that query, which includes what the selected rows reference through shared tables.
+-- The result of that query for all that the selected rows need, with the same figures for the parts of shared rows.
 CREATE OR REPLACE FUNCTION foreshard_tables.referenced_here(p_group text, p_customer text, p_selection jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    v_needed jsonb := foreshard_tables.with_shared(p_group, p_selection);
     v_found jsonb;
 BEGIN
-    EXECUTE foreshard_tables.shared_query(p_group, p_customer, foreshard_tables.with_shared(p_group, p_selection), false) INTO v_found;
-    RETURN coalesce(v_found, '{}');
+    EXECUTE foreshard_tables.shared_query(p_group, p_customer, v_needed, false) INTO v_found;
+    RETURN coalesce(v_found, '{}') || foreshard_tables.shared_parts(p_group, v_needed);
+END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.shared_parts(p_group text, p_needed jsonb) RETURNS jsonb LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_table text;
+    v_found record;
+    v_all jsonb := '{}';
+BEGIN
+    FOR v_table IN SELECT DISTINCT goal FROM foreshard_tables.shared_ways(p_group) WHERE is_part AND p_needed ? goal LOOP
+        EXECUTE format('SELECT count(*), sum(%s) FROM %s t WHERE %s', foreshard_tables.reference_checksum(v_table), v_table, p_needed ->> v_table) INTO v_found;
+        IF v_found.count > 0 THEN
+            v_all := v_all || jsonb_build_object(v_table || ' that belong to referenced rows', to_jsonb(v_found));
+        END IF;
+    END LOOP;
+    RETURN v_all;
 END
 $$;
 
@@ -96,14 +135,16 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.require_same_references(p_group text, p_customer text, p_selection jsonb, p_source jsonb) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
+    v_needed jsonb := foreshard_tables.with_shared(p_group, p_selection);
     v_found jsonb;
 BEGIN
-    EXECUTE foreshard_tables.shared_query(p_group, p_customer, foreshard_tables.with_shared(p_group, p_selection), true) INTO v_found;
+    EXECUTE foreshard_tables.shared_query(p_group, p_customer, v_needed, true) INTO v_found;
+    v_found := coalesce(v_found, '{}') || foreshard_tables.shared_parts(p_group, v_needed);
     -- A row that differs can lead to other rows than at the source, so it comes before those that are missing.
     PERFORM foreshard_tables.refuse((SELECT format('the rows of %s are missing or different at the target (%s here, %s at the source, compared by checksum)%s; %s',
         key, coalesce(here.value ->> 'count', '0'), coalesce(there.value ->> 'count', '0'),
         ': the row for ' || left(odd.value, 200) || CASE WHEN odd.is_missing THEN ' is missing' ELSE ' differs' END,
-        'make them the same in both partitions, or remove the reference')
+        'make them the same in both partitions, or remove the reference; list a column that may differ under ignore:')
     FROM jsonb_each(v_found) here FULL JOIN jsonb_each(p_source) there USING (key) LEFT JOIN LATERAL (
         SELECT r.key, here.value -> 'rows' -> r.key IS NULL FROM jsonb_each(nullif(there.value -> 'rows', 'null')) r
         WHERE here.value -> 'rows' IS DISTINCT FROM 'null' AND r.value IS DISTINCT FROM here.value -> 'rows' -> r.key ORDER BY 2, 1 LIMIT 1) odd (value, is_missing) ON true

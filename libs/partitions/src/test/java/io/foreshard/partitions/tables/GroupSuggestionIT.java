@@ -64,6 +64,18 @@ class GroupSuggestionIT {
     }
 
     @Test
+    void aKeyColumnThatReferencesAnotherTableNamesNoCustomer() throws SQLException {
+        regions.run(B, "CREATE TABLE squads (id int PRIMARY KEY, team_id int NOT NULL REFERENCES squads)");
+        try {
+            assertEquals(
+                    List.of("links", "squads"),
+                    tables(suggest("teams", Optional.empty()).stay()));
+        } finally {
+            regions.run(B, "DROP TABLE squads");
+        }
+    }
+
+    @Test
     void everyTableGetsItsPlaceAndWhatIsUncertainIsSaid() throws SQLException {
         regions.asSuperuser(B, "CREATE TABLE foreshard.imports (name text)");
         GroupSuggestion suggestion = suggest("teams", Optional.empty());

@@ -211,7 +211,11 @@ class InstallationIT {
         shops.execute(EU, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 MAXVALUE 999999");
         shops.execute(
                 US, "ALTER SEQUENCE order_lines_number_seq INCREMENT BY 1 MINVALUE 1000000 START 1000000 RESTART");
-        assertTrue(shops.findings().keySet().stream()
-                .noneMatch(finding -> finding.problem().startsWith("sequence")));
+        assertEquals(
+                List.of("do not sort by these ids"),
+                shops.findings().keySet().stream()
+                        .filter(finding -> finding.problem().startsWith("sequence"))
+                        .map(Finding::remedy)
+                        .toList());
     }
 }

@@ -98,7 +98,7 @@ final class Move {
                         + abort().map(kept -> "; the abort is held up: " + kept).orElse(""));
     }
 
-    private static Optional<String> refusal(Runnable step) {
+    static Optional<String> refusal(Runnable step) {
         try {
             step.run();
             return Optional.empty();

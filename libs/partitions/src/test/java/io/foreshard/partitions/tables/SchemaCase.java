@@ -7,7 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.ItemRecord;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Role;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.OwnerRecords;
+import io.foreshard.partitions.RowErasure;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * --! case NAME                 begins a case; "privileged" in the name gives migrations the rights that need a superuser
- * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, -NAME if it stays, or +NAME if it is shared
+ * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, -NAME if it stays, or +NAME if it is shared;
+ *                               !NAME is ignored, and ?NAME a look-up
  * --! customer ID               whom to move; default 1
  * --! large                     from here on, every customer is copied as a large one
  * --! a|b|both [postgres]       the SQL that follows runs there, as the tables' owner or as a superuser
@@ -35,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  * --! warnings                  refused if the check has a warning
  * --! sequences                 what tables sequences does
  * --! install                   check, and install whatever it says
+ * --! aside a|b                 sets the old copies there aside
+ * --! back a|b                  makes that partition the home again, as reconcile does
+ * --! holding a|b: TEXT         what the guard on deletions learns there
+ * --! erasable a|b              refused if an erasure would be, or would see rows that stay
  * --! verify                    what tables verify does
  * --! copy a|b, cutover, settle the three parts of a move; commit a|b is the first two
  * --! move a|b                  all three; the rows of both partitions together must stay the same, but for copies of shared rows
@@ -96,6 +109,11 @@ final class SchemaCase {
                 }
             }
             case "sequences" -> separateSequences();
+            case "aside" -> {
+                var unused = regions.run(
+                        partition(words), "UPDATE foreshard_tables.old_copy SET due = now() WHERE due IS NOT NULL");
+                store(words).tables().orElseThrow().setOldCopiesAside();
+            }
             case "refused" -> {
                 SQLException e = assertThrows(SQLException.class, () -> regions.run(partition(words), sql), sql);
                 assertEquals(words.get(1), e.getSQLState(), e.getMessage());
@@ -122,6 +140,13 @@ final class SchemaCase {
                 regions.verify(customer).stream()
                         .flatMap(report -> report.refusal().stream())
                         .findFirst();
+            case "holding" ->
+                Optional.of(store(words)
+                        .holdingAsync(new ItemId(customer, TwoRegions.GROUP))
+                        .handle((held, failure) -> failure == null ? "version " + held.version() : failure.toString())
+                        .join());
+            case "back" -> Move.refusal(() -> makeHome(store(words)));
+            case "erasable" -> erasable(store(words).rowErasure().orElseThrow());
             case "copy" -> begin(partition(words)).copy();
             case "commit" -> begin(partition(words)).commit();
             case "cutover" -> Objects.requireNonNull(move).cutOver();
@@ -129,6 +154,29 @@ final class SchemaCase {
             case "move" -> move(partition(words));
             default -> throw new IllegalArgumentException("unknown step " + verb);
         };
+    }
+
+    private AsyncPartitionStore store(List<String> words) {
+        return (AsyncPartitionStore) regions.store(partition(words));
+    }
+
+    private void makeHome(AsyncPartitionStore store) {
+        ItemId item = new ItemId(customer, TwoRegions.GROUP);
+        OwnerRecords records = store.records(Optional.of(TwoRegions.GROUP)).orElseThrow();
+        ItemRecord seen = Objects.requireNonNull(
+                Objects.requireNonNull(records.read(Map.of(customer, Set.of())).get(customer))
+                        .items()
+                        .get(item));
+        assertTrue(seen.version() > 0, "a repair has to see the copy");
+        OwnerRecord owner =
+                new OwnerRecord(Role.OWNER, seen.own().epoch() + 1, seen.own().fence(), false, false, Optional.empty());
+        assertTrue(records.replace(item, seen, owner, OwnerRecords.Data.KEEP));
+    }
+
+    private Optional<String> erasable(RowErasure erasure) {
+        ItemId item = new ItemId(customer, TwoRegions.GROUP);
+        return Move.refusal(() -> erasure.requireErasable(item))
+                .or(() -> erasure.otherTablesNaming(item).stream().findFirst().map(table -> "rows stay in " + table));
     }
 
     private Move begin(PartitionId to) {
@@ -186,17 +234,29 @@ final class SchemaCase {
 
     private static TableGroupConfiguration group(List<String> words) {
         List<GroupedTable> tables = new ArrayList<>();
-        List<String> stay = new ArrayList<>();
-        List<String> shared = new ArrayList<>();
+
         for (String word : words.subList(1, words.size())) {
             Matcher table = TABLE.matcher(word);
             if (table.matches()) {
                 tables.add(new GroupedTable(table.group(1), table.group(2), table.group(3)));
-            } else {
-                (word.startsWith("+") ? shared : stay).add(word.substring(1));
             }
         }
-        return new TableGroupConfiguration(TwoRegions.GROUP, words.get(0), tables, stay, shared);
+        return new TableGroupConfiguration(
+                TwoRegions.GROUP,
+                words.get(0),
+                tables,
+                marked(words, "-"),
+                marked(words, "+"),
+                marked(words, "!"),
+                marked(words, "?"),
+                true);
+    }
+
+    private static List<String> marked(List<String> words, String mark) {
+        return words.stream()
+                .filter(word -> word.startsWith(mark))
+                .map(word -> word.substring(1))
+                .toList();
     }
 
     static TableGroupConfiguration group(String line) {

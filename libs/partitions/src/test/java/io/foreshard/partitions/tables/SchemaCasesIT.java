@@ -38,6 +38,8 @@ class SchemaCasesIT {
                         "tables",
                         "changes",
                         "cooldown",
+                        "aside",
+                        "meaning",
                         "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
     }

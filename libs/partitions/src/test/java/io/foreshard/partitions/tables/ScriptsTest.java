@@ -10,7 +10,7 @@ class ScriptsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "2 2dff0c7770dedd3a",
+                "3 eea126bf956c7460",
                 Scripts.SQL.revision() + " " + Scripts.SQL.checksum(),
                 "raise Scripts.REVISION, and then record both here");
     }

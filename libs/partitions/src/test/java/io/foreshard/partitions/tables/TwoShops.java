@@ -38,7 +38,9 @@ public final class TwoShops implements AutoCloseable {
                     new GroupedTable("order_lines", null, "orders"),
                     new GroupedTable("customers", "id", null),
                     new GroupedTable("orders", null, null),
-                    new GroupedTable("visits", null, null)));
+                    new GroupedTable("visits", null, null)),
+            List.of("marks"),
+            List.of());
 
     private final TableGroupConfiguration group;
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-tables");

@@ -17,6 +17,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.RowErasure;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,15 +25,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What an erasure is going to do, as found before it changes anything. It closes only what knows the customer, since closing writes the id. Immutable.
  *
  * @param otherSpellings rows that a table group holds under another spelling of the id, which is another customer for Foreshard
+ * @param stayingRows by partition, the tables outside the groups that name the customer
  * @param interruptedSince when an earlier run began that has not ended
  */
 public record ErasurePlan(
-        Scope scope, DefaultRule rule, List<ItemId> otherSpellings, Optional<Instant> interruptedSince) {
+        Scope scope,
+        DefaultRule rule,
+        List<ItemId> otherSpellings,
+        Map<PartitionId, Set<String>> stayingRows,
+        Optional<Instant> interruptedSince) {
 
     /**
      * Asks etcd and every store.
@@ -75,6 +82,7 @@ public record ErasurePlan(
         private final Set<PartitionId> evacuating;
         private final Map<ItemId, MapEntry> entries = new HashMap<>();
         private final Set<ItemId> inEtcd = new HashSet<>();
+        private final Map<PartitionId, Set<String>> stayingRows = new TreeMap<>();
         private final List<ItemId> otherSpellings = new ArrayList<>();
 
         Survey(String customerId, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
@@ -111,6 +119,7 @@ public record ErasurePlan(
                     new Scope(customerId, homeOfItems(), groups),
                     rule,
                     List.copyOf(otherSpellings),
+                    Collections.unmodifiableMap(stayingRows),
                     Optional.ofNullable(new Erasures(etcd).unfinished().get(customerId)));
         }
 
@@ -149,6 +158,10 @@ public record ErasurePlan(
             PartitionId adopted = rule.homeOf(item).partition();
             RowErasure first = Optional.ofNullable(installations.get(adopted))
                     .orElseThrow(() -> refused("run foreshard tables install " + item.itemId() + " for " + adopted));
+            installations.forEach((id, one) -> one.otherTablesNaming(item)
+                    .forEach(table -> stayingRows
+                            .computeIfAbsent(id, none -> new TreeSet<>())
+                            .add(table)));
             Optional<ItemId> spelled = first.spelling(item)
                     .filter(id -> ItemId.violation(id, item.itemId()).isEmpty())
                     .map(id -> new ItemId(id, item.itemId()))

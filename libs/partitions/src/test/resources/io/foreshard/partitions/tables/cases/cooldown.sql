@@ -37,7 +37,7 @@ INSERT INTO notes VALUES (1, 10, 'copied'); INSERT INTO events VALUES (1, 10);
 ALTER TABLE notes DISABLE TRIGGER zz_foreshard_row; UPDATE notes SET body = 'later'; ALTER TABLE notes ENABLE ALWAYS TRIGGER zz_foreshard_row;
 --! settle: table public.notes has rows of customer 1 that are not known to be in another partition (1 here, 1 were copied
 --! group owner_id notes events
---! install
+--! install: table events joins the group with rows of customers who are at home elsewhere, such as 1
 --! settle: table public.events has rows of customer 1 that are not known to be in another partition (1 here, 0 were copied
 --! refused b P0001
 SELECT foreshard_tables.discard_old_copy('g', '1');

@@ -58,10 +58,10 @@ GRANT USAGE ON SCHEMA kinds TO PUBLIC;
 --! case a table that stays and has nothing to do with the group needs no new installation
 --! group owner_id notes
 --! both
-CREATE TABLE notes (owner_id int PRIMARY KEY);
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE unrelated (id int);
 --! install
 --! both
-CREATE TABLE unrelated (id int); CREATE TABLE events (owner_id int);
+CREATE TABLE events (owner_id int);
 --! group owner_id notes -unrelated -events
 --! check: table public.events was added to stay:
 --! both

@@ -51,7 +51,7 @@ INSERT INTO cards VALUES (5, 1); UPDATE owners SET main_address = 10, main_card 
 --! move a
 
 --! case a shared row has to be the same at the target
---! group owner_id members
+--! group owner_id members !people.loaded
 --! both
 CREATE TABLE people (id int PRIMARY KEY, name text, loaded timestamptz DEFAULT clock_timestamp());
 CREATE TABLE members (owner_id int, person int REFERENCES people, PRIMARY KEY (owner_id, person));

@@ -143,6 +143,10 @@ UPDATE people SET expires = '2030-01-01', loaded = NULL;
 --! move b: the row for (1) differs
 --! a
 UPDATE people SET loaded = '2000-01-01';
+--! move b: list a column that may differ under ignore:
+--! group owner_id members +people !people.loaded
+--! check: have changed since the installation
+--! install
 --! move b
 
 --! case the same shared thing under two ids is warned of, and moves once it has one id
@@ -185,3 +189,24 @@ UPDATE contents SET data = 'signed';
 --! move a
 --! expect a signed
 SELECT data FROM contents;
+
+--! case a role brings its own rights and no others, and a login holds nothing up
+--! group owner_id notes +roles +role_rights +rights
+--! both
+CREATE TABLE roles (name text PRIMARY KEY, last_login timestamptz); CREATE TABLE rights (name text PRIMARY KEY);
+CREATE TABLE role_rights (role text REFERENCES roles, may text REFERENCES rights, PRIMARY KEY (role, may));
+CREATE TABLE notes (owner_id int PRIMARY KEY, role text REFERENCES roles);
+--! a
+INSERT INTO roles VALUES ('editor'), ('admin'); INSERT INTO rights VALUES ('write'), ('delete');
+INSERT INTO role_rights VALUES ('editor', 'write'), ('admin', 'write'); INSERT INTO notes VALUES (1, 'editor');
+--! install
+--! move b
+--! expect b editor write
+UPDATE roles SET last_login = now(); SELECT string_agg(role || ' ' || may, ',') FROM role_rights;
+--! a
+INSERT INTO role_rights VALUES ('editor', 'delete');
+--! large
+--! move a: missing or different at the target
+--! a
+DELETE FROM role_rights WHERE may = 'delete';
+--! move a

@@ -1,0 +1,191 @@
+package io.foreshard.partitions.tables;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.util.concurrent.RateLimiter;
+import io.foreshard.configuration.LookUpColumn;
+import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.runtime.DaemonThreads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds the customer who has a value in a column of {@code lookUps}, by asking all partitions. Strangers choose the values, so the questions are limited,
+ * and a value that was found before is still answered while that limit is reached or a partition is away. The values may be secrets: only their hashes are
+ * kept, and no message quotes one. Thread-safe; nothing blocks.
+ */
+public final class CustomerLookUps implements AutoCloseable {
+    static final int QUESTIONS_PER_SECOND = 200;
+    private static final int MAX_VALUE_CHARS = 1_024;
+    private static final int MAX_CACHED = 50_000;
+    private static final int CONNECTIONS = 4;
+    private static final Duration FOUND_HOLDS = Duration.ofMinutes(1);
+    private static final Duration UNKNOWN_HOLDS = Duration.ofSeconds(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration MAX_OUTAGE = Duration.ofHours(1);
+
+    private final Map<String, TableGroupConfiguration> groups;
+    private final List<Partition> partitions;
+    private final RateLimiter questions = RateLimiter.create(QUESTIONS_PER_SECOND);
+    private final Cache<HashCode, Found> found = Caffeine.newBuilder()
+            .maximumSize(MAX_CACHED)
+            .expireAfterWrite(MAX_OUTAGE)
+            .build();
+    private final Cache<HashCode, CompletableFuture<Optional<String>>> latest = Caffeine.newBuilder()
+            .maximumSize(MAX_CACHED)
+            .expireAfterWrite(UNKNOWN_HOLDS)
+            .build();
+
+    /** @param column as {@link LookUpColumn#name} */
+    public record Query(String group, String column, String value) {
+        HashCode hash() {
+            return Hashing.sha256().hashString(this + "=" + value, UTF_8);
+        }
+
+        @Override
+        public String toString() {
+            return column + ":" + group;
+        }
+    }
+
+    private record Found(String customer, long atNanos) {}
+
+    /** Each partition has its own threads, so that a silent one holds up no other. It connects before the first question, which would otherwise wait for several round trips. */
+    private static final class Partition {
+        private final PartitionOptions options;
+        private final ExecutorService threads;
+        private final PostgresPool pool;
+
+        Partition(PartitionOptions options) {
+            this.options = options.withMaximumConnections(CONNECTIONS);
+            this.pool = new PostgresPool(this.options);
+            this.threads = new ThreadPoolExecutor(
+                    CONNECTIONS,
+                    CONNECTIONS,
+                    0,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(QUESTIONS_PER_SECOND),
+                    DaemonThreads.named("look-up-" + options.id()));
+        }
+
+        CompletableFuture<List<String>> ask(Query query) {
+            try {
+                return CompletableFuture.<List<String>>supplyAsync(
+                                () -> pool.read(connection -> Statements.list(
+                                        connection,
+                                        "SELECT foreshard_tables.look_up_customers(?, ?, ?)",
+                                        row -> row.getString(1),
+                                        query.group(),
+                                        query.column(),
+                                        query.value())),
+                                threads)
+                        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException full) {
+                return CompletableFuture.failedFuture(options.overloaded());
+            }
+        }
+
+        void close() {
+            threads.shutdownNow();
+            pool.close();
+        }
+    }
+
+    /** @param partitions the nearest first, which decides if several have the value */
+    public CustomerLookUps(Map<String, TableGroupConfiguration> groups, List<PartitionOptions> partitions) {
+        this.groups = Map.copyOf(groups);
+        boolean hasLookUps =
+                groups.values().stream().anyMatch(group -> !group.lookUps().isEmpty());
+        this.partitions = partitions.stream()
+                .filter(one -> hasLookUps && one.kind() == PartitionOptions.Kind.POSTGRES)
+                .map(Partition::new)
+                .toList();
+    }
+
+    /**
+     * The answer is empty if no single customer has the value. The future fails if that could not be established.
+     *
+     * @param isAboutToCreate whether the caller creates the value if it is unknown, so that no remembered answer will do, and this one must not be remembered as unknown
+     * @throws IllegalArgumentException if the group has no such look-up
+     */
+    public CompletableFuture<Optional<String>> find(Query query, boolean isAboutToCreate) {
+        TableGroupConfiguration group = groups.get(query.group());
+        List<String> columns = group == null
+                ? List.of()
+                : group.lookUpColumns().stream().map(LookUpColumn::name).toList();
+        if (!columns.contains(query.column())) {
+            throw new IllegalArgumentException("expected a column of the table group's lookUps, which are " + columns);
+        }
+        if (query.value().isEmpty()
+                || query.value().length() > MAX_VALUE_CHARS
+                || query.value().indexOf(0) >= 0) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        HashCode hash = query.hash();
+        if (isAboutToCreate) {
+            latest.invalidate(hash);
+            return ask(query);
+        }
+        Found known = found.getIfPresent(hash);
+        if (known == null) {
+            return latest.get(hash, same -> ask(query)).copy();
+        }
+        Optional<String> customer = Optional.of(known.customer());
+        return System.nanoTime() - known.atNanos() < FOUND_HOLDS.toNanos()
+                ? CompletableFuture.completedFuture(customer)
+                : latest.get(hash, same -> ask(query)).exceptionally(failure -> customer);
+    }
+
+    private CompletableFuture<Optional<String>> ask(Query query) {
+        if (!questions.tryAcquire()) {
+            return CompletableFuture.failedFuture(new StoreException(
+                    StoreException.Code.OVERLOADED,
+                    "more than " + QUESTIONS_PER_SECOND + " new values are looked up per second",
+                    null));
+        }
+        CompletableFuture<List<String>> answer = CompletableFuture.completedFuture(List.of());
+        for (Partition partition : partitions) {
+            answer = firstWithCustomers(answer, partition.ask(query));
+        }
+        return answer.thenApply(customers -> {
+            Optional<String> customer = customers.stream()
+                    .findAny()
+                    .filter(id -> customers.size() == 1
+                            && ItemId.violation(id, query.group()).isEmpty());
+            customer.ifPresentOrElse(
+                    id -> found.put(query.hash(), new Found(id, System.nanoTime())),
+                    () -> found.invalidate(query.hash()));
+            return customer;
+        });
+    }
+
+    /** If neither has a customer, the failure of either is the result. */
+    private static CompletableFuture<List<String>> firstWithCustomers(
+            CompletableFuture<List<String>> near, CompletableFuture<List<String>> far) {
+        return near.exceptionally(failure -> List.of())
+                .thenCompose(
+                        first -> first.isEmpty() ? far.thenCompose(second -> second.isEmpty() ? near : far) : near);
+    }
+
+    @Override
+    public void close() {
+        partitions.forEach(Partition::close);
+    }
+}

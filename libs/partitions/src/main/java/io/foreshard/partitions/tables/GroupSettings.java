@@ -1,0 +1,99 @@
+package io.foreshard.partitions.tables;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.foreshard.configuration.GroupedTable;
+import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.partitions.postgres.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Writes a group as the JSON object that {@code obstacles.sql} describes. */
+final class GroupSettings {
+    private static final int FIRST_VERSION_WITH_PARAMETER_RIGHTS = 15;
+
+    private GroupSettings() {}
+
+    static String of(Connection connection, TableGroupConfiguration group, String mover) throws SQLException {
+        ObjectNode settings = new ObjectMapper().createObjectNode();
+        settings.put("key", group.key()).put("mover", mover).put("may_silence", maySilence(connection, mover));
+        ArrayNode tables = settings.putArray("tables");
+        for (GroupedTable table : group.tables()) {
+            ObjectNode one = tables.addObject().put("name", quoted(table.name()));
+            if (table.throughOrNull() != null) {
+                one.put("through", quoted(table.throughOrNull()));
+            } else {
+                one.put("key", table.keyOrNull() == null ? group.key() : table.keyOrNull());
+            }
+        }
+        ArrayNode stay = settings.putArray("stay");
+        ArrayNode patterns = settings.putArray("patterns");
+        for (String table : group.stay()) {
+            if (table.contains("*")) {
+                patterns.add(table.replace("_", "\\_").replace('*', '%'));
+            } else {
+                stay.add(quoted(table));
+            }
+        }
+        ArrayNode shared = settings.putArray("shared");
+        group.shared().forEach(table -> shared.add(quoted(table)));
+        addOptions(settings, group);
+        addRecorded(settings, connection, group.name());
+        return settings.toString();
+    }
+
+    private static boolean maySilence(Connection connection, String mover) throws SQLException {
+        String right = connection.getMetaData().getDatabaseMajorVersion() >= FIRST_VERSION_WITH_PARAMETER_RIGHTS
+                ? "has_parameter_privilege(oid, 'session_replication_role', 'SET')"
+                : "rolsuper";
+        return Statements.one(
+                connection,
+                "SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = ? AND " + right + ")",
+                row -> row.getBoolean(1),
+                mover);
+    }
+
+    private static String quoted(String table) {
+        return Arrays.stream(table.split("\\."))
+                .map(part -> '"' + part.replace("\"", "\"\"") + '"')
+                .collect(Collectors.joining("."));
+    }
+
+    private static void addOptions(ObjectNode settings, TableGroupConfiguration group) {
+        group.ignore().forEach(settings.putArray("ignore")::add);
+        settings.put("sets_aside", group.setAside());
+        ObjectNode lookUps = settings.putObject("look_ups");
+        group.lookUpColumns()
+                .forEach(one -> lookUps.putObject(one.name())
+                        .put("table", quoted(one.table()))
+                        .put("column", one.column())
+                        .put("ignores_case", one.ignoresCase()));
+    }
+
+    /** Adds what an earlier installation has recorded, so that a check judges as the moves do. */
+    private static void addRecorded(ObjectNode settings, Connection connection, String group) throws SQLException {
+        if (!isReadable(connection, "foreshard_tables.table_group")
+                || Statements.text(
+                                connection, "SELECT min(name) FROM foreshard_tables.table_group WHERE name = ?", group)
+                        .isEmpty()) {
+            return;
+        }
+        settings.put("installed", group).put("is_upgraded", true);
+        if (isReadable(connection, "foreshard_tables.group_options")) {
+            String query =
+                    "SELECT key, value FROM foreshard_tables.group_options, jsonb_each(options) WHERE table_group = ? AND key IN ('known', 'is_upgraded')";
+            Statements.list(connection, query, row -> Map.entry(row.getString(1), row.getString(2)), group)
+                    .forEach(field -> settings.putRawValue(field.getKey(), new RawValue(field.getValue())));
+        }
+    }
+
+    static boolean isReadable(Connection connection, String table) throws SQLException {
+        return Statements.one(
+                connection, "SELECT has_table_privilege(to_regclass(?), 'SELECT')", row -> row.getBoolean(1), table);
+    }
+}

@@ -1,0 +1,113 @@
+package io.foreshard.partitions.tables;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.runtime.LimitedLog;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls the functions of {@code aside.sql} in one partition. Thread-safe; calls block. */
+final class OldCopies {
+    private static final Logger LOG = LoggerFactory.getLogger(OldCopies.class);
+    private static final int CLAIMED = 8;
+    private static final String SET_ASIDE = "SELECT foreshard_tables.set_aside(?, ?, ?)";
+
+    private final PostgresPool pool;
+    private final Executor forLarge;
+    private final Set<ItemId> large = ConcurrentHashMap.newKeySet();
+    private final LimitedLog refusals = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private volatile boolean isInstalled;
+
+    /** @param forLarge sets the copies of large customers aside, which may take minutes */
+    OldCopies(PostgresPool pool, Executor forLarge) {
+        this.pool = pool;
+        this.forLarge = forLarge;
+    }
+
+    /** Sets all that are due aside. One that is refused stays in the tables, behind the fence, and is due again later. */
+    void setAside() {
+        List<ItemId> due;
+        do {
+            due = claim();
+            due.stream().filter(item -> !large.contains(item)).forEach(this::setSmallAside);
+        } while (due.size() == CLAIMED);
+    }
+
+    private List<ItemId> claim() {
+        if (!isInstalled && !pool.read(Scripts::keepsMeaning)) {
+            return List.of();
+        }
+        isInstalled = false; // after a failure, the fence may have been removed
+        List<ItemId> due = pool.write(connection -> Statements.list(
+                connection,
+                "SELECT * FROM foreshard_tables.claim_old_copies(?)",
+                row -> new ItemId(row.getString("customer"), row.getString("table_group")),
+                CLAIMED));
+        isInstalled = true;
+        return due;
+    }
+
+    private void setSmallAside(ItemId item) {
+        try {
+            if (!pool.write(work(item, Math.max(1, TableGroupStore.fewRows))) && large.add(item)) {
+                forLarge.execute(() -> setLargeAside(item));
+            }
+        } catch (StoreException e) {
+            report(item, e);
+        }
+    }
+
+    private void setLargeAside(ItemId item) {
+        try {
+            pool.inLongTransaction(work(item, 0));
+        } catch (StoreException e) {
+            report(item, e);
+        } finally {
+            large.remove(item);
+        }
+    }
+
+    private static PostgresPool.Work<Boolean> work(ItemId item, int maxRows) {
+        return connection -> Statements.one(
+                connection, SET_ASIDE, row -> row.getBoolean(1), item.itemId(), item.customerId(), maxRows);
+    }
+
+    private void report(ItemId item, StoreException failure) {
+        refusals.warn("the old copy of {} stays in the application's tables for now: {}", item, failure.getMessage());
+    }
+
+    /** Whether the customer has an old copy here that is set aside, or is about to be. */
+    static boolean exists(Connection connection, ItemId item) throws SQLException {
+        return Scripts.keepsMeaning(connection)
+                && Statements.one(
+                        connection,
+                        "SELECT EXISTS (SELECT FROM foreshard_tables.old_copy WHERE table_group = ? AND customer = ?)",
+                        row -> row.getBoolean(1),
+                        item.itemId(),
+                        item.customerId());
+    }
+
+    /** Puts the rows that were set aside back, in a transaction that has locked the customer's record. */
+    static void bringBack(Connection connection, ItemId item) throws SQLException {
+        if (exists(connection, item)
+                && Statements.one(
+                        connection,
+                        "SELECT foreshard_tables.bring_back(?, ?)",
+                        row -> row.getBoolean(1),
+                        item.itemId(),
+                        item.customerId())) {
+            LOG.warn(
+                    "the rows of {} were set aside before the latest schema migrations; repeat for this customer what those have changed in the rows of others",
+                    item);
+        }
+    }
+}

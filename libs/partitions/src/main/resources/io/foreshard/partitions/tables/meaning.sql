@@ -1,0 +1,94 @@
+-- Equal rows can mean different things in two partitions. These functions describe what decides their meaning, as sentences for definition().
+
+-- Whether ignore: names this table, or this column of it. The tables are outside any one group, so the lists of all groups count.
+CREATE OR REPLACE FUNCTION foreshard_tables.is_ignored(p_table regclass, p_column text) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM foreshard_tables.group_options g, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE c.oid = p_table AND g.options -> 'ignore' ?| ARRAY[concat_ws('.', c.relname, p_column), concat_ws('.', n.nspname, c.relname, p_column)]);
+END
+$$;
+
+-- Which schema migrations have run, by the tables of the usual tools. Only the columns that name a migration count, since times and row numbers differ.
+-- It runs with the rights of the tables' owner, since the partition's role has none on these tables.
+CREATE OR REPLACE FUNCTION foreshard_tables.history(p_group text) RETURNS text[]
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    v_table record;
+    v_found record;
+    v_facts text[] := '{}';
+BEGIN
+    FOR v_table IN
+        SELECT c.oid::regclass AS id, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS is_readable, (
+            SELECT string_agg(format(CASE attname WHEN 'finished_at' THEN '%I IS NULL' ELSE '%I' END, attname), ', ' ORDER BY attname) FROM pg_attribute
+            WHERE attrelid = c.oid AND (attname = 'id' AND c.relname = 'databasechangelog' OR attname IN ('app', 'author', 'dirty', 'filename', 'finished_at',
+                'hash', 'migration', 'migration_name', 'MigrationId', 'name', 'script', 'success', 'version', 'version_id', 'version_num'))) AS columns
+        FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        WHERE c.relname IN ('__diesel_schema_migrations', '__drizzle_migrations', '__EFMigrationsHistory', '_prisma_migrations', '_sqlx_migrations',
+                'alembic_version', 'data_migrations', 'databasechangelog', 'django_migrations', 'doctrine_migration_versions', 'flyway_schema_history',
+                'goose_db_version', 'knex_migrations', 'migrations', 'pgmigrations', 'schema_migrations', 'schema_version', 'SequelizeMeta')
+            AND c.relkind = 'r' AND n.nspname !~ '^pg_' AND (n.nspname, c.relname) <> ('foreshard', 'schema_version')
+        ORDER BY n.nspname, c.relname
+    LOOP
+        CONTINUE WHEN v_table.columns IS NULL OR NOT v_table.is_readable OR foreshard_tables.is_ignored(v_table.id, NULL)
+            OR EXISTS (SELECT FROM foreshard_tables.member WHERE name = v_table.id::text)
+            OR EXISTS (SELECT FROM jsonb_array_elements_text(foreshard_tables.settings(p_group) -> 'patterns') WHERE v_table.id::text LIKE value);
+        EXECUTE format('SELECT count(*), left(encode(sha256(convert_to(string_agg(entry, '' '' ORDER BY entry), ''UTF8'')), ''hex''), 12) AS checksum '
+            'FROM (SELECT DISTINCT ROW(%s)::text COLLATE "C" FROM %s) h (entry)', v_table.columns, v_table.id) INTO v_found;
+        v_facts := v_facts || format('table %s records %s schema migrations%s', v_table.id, v_found.count, ' with the checksum ' || v_found.checksum);
+    END LOOP;
+    RETURN v_facts;
+END
+$$;
+
+-- The last look before rows become visible at the target. A migration that has run since begin_arrival() has not seen them, and neither will one that is
+-- running. The latter shows only as a transaction that has written the rows of many customers.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_no_migration(p_group text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_before text[] := nullif(current_setting('foreshard.history', true), '');
+BEGIN
+    IF v_before <> '{}' THEN
+        PERFORM foreshard_tables.refuse(format('process %s is changing the rows of many customers, as a schema migration does; try the move again', pid))
+        FROM pg_locks WHERE locktype = 'advisory' AND classid = 1179861074 AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+        GROUP BY pid HAVING count(*) >= 8;
+    END IF;
+    PERFORM foreshard_tables.refuse('a schema migration has run at the target while the customer was copied; try the move again')
+    WHERE v_before <> foreshard_tables.history(p_group);
+END
+$$;
+
+-- The user's types in these tables. The text of a composite value does not name its fields, and the order of an enum's labels decides comparisons.
+CREATE OR REPLACE FUNCTION foreshard_tables.type_facts(p_tables regclass[]) RETURNS SETOF text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY WITH RECURSIVE contained (type) AS (
+        SELECT atttypid FROM pg_attribute WHERE attrelid = ANY (p_tables) AND attnum > 0 AND atttypid >= 16384
+        UNION
+        SELECT inner_type FROM contained c, LATERAL (
+            SELECT unnest(ARRAY[t.typbasetype, t.typelem, (SELECT rngsubtype FROM pg_range WHERE rngtypid = t.oid)]
+                || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0))
+            FROM pg_type t WHERE t.oid = c.type) i (inner_type)
+        WHERE inner_type >= 16384
+    )
+    SELECT format('type %s %s', t.oid::regtype, CASE t.typtype
+        WHEN 'c' THEN (SELECT 'has the fields (' || string_agg(format('%I %s', attname, format_type(atttypid, atttypmod)), ', ' ORDER BY attnum) || ')'
+            FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0 AND NOT attisdropped)
+        WHEN 'e' THEN (SELECT 'has the labels (' || string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) || ')' FROM pg_enum WHERE enumtypid = t.oid)
+        WHEN 'd' THEN 'is a domain over ' || format_type(t.typbasetype, t.typtypmod)
+        ELSE (SELECT 'is a range of ' || rngsubtype::regtype FROM pg_range WHERE rngtypid = t.oid) END) COLLATE "default"
+    FROM contained c, LATERAL (SELECT * FROM pg_type WHERE oid = c.type AND typtype IN ('c', 'e', 'd', 'r') OFFSET 0) t;
+END
+$$;
+
+-- The columns without a time zone that the database fills with its local time. The zone is given by its offsets, since it can have several names.
+CREATE OR REPLACE FUNCTION foreshard_tables.time_facts(p_tables regclass[]) RETURNS SETOF text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY SELECT format('column %I of %s gets the local time of a zone with the offsets %s', a.attname, d.adrelid::regclass, (
+            SELECT string_agg(round(extract(epoch FROM timezone(foreshard_tables.time_zone(), day) - timezone('UTC', day)) / 60) || ' min', ' and ' ORDER BY day)
+            FROM unnest('{2025-01-01Z, 2025-07-01Z}'::timestamptz[]) day)) COLLATE "default"
+    FROM pg_attrdef d JOIN pg_attribute a ON a.attrelid = d.adrelid AND a.attnum = d.adnum
+    WHERE d.adrelid = ANY (p_tables) AND CASE WHEN a.atttypid IN ('timestamp'::regtype, 'time'::regtype) THEN
+        pg_get_expr(d.adbin, d.adrelid) ~* '(now|_timestamp)\(\)|(current_|local)time' AND pg_get_expr(d.adbin, d.adrelid) !~* 'at time zone|timezone\('
+        AND NOT foreshard_tables.is_ignored(d.adrelid, a.attname) END;
+END
+$$;

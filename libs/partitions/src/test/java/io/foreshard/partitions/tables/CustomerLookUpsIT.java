@@ -1,0 +1,70 @@
+package io.foreshard.partitions.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.servers.Await;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class CustomerLookUpsIT {
+    private static final String CODE = "00000000-0000-0000-0000-00000000000a";
+
+    @Test
+    void aCustomerIsFoundInAnyPartitionAndUnknownValuesAreLimited() throws Exception {
+        String group = "id users checks>users ?lower(users.email) ?checks.code";
+        try (TwoRegions regions = new TwoRegions();
+                CustomerLookUps lookUps = new CustomerLookUps(
+                        Map.of("g", SchemaCase.group(group)),
+                        TwoRegions.BOTH.stream()
+                                .map(id -> regions.options(id, "mover"))
+                                .toList())) {
+            new SchemaCase(regions).run("""
+                    look-ups
+                    --! group %s
+                    --! both
+                    CREATE TABLE users (id int PRIMARY KEY, email varchar(15)); CREATE TABLE checks (code uuid PRIMARY KEY, owner int REFERENCES users);
+                    --! check: CREATE INDEX CONCURRENTLY ON users (lower(email));
+                    --! both
+                    CREATE INDEX ON users (lower(email));
+                    --! a
+                    INSERT INTO users VALUES (1, 'ann@example.org'), (2, 'Bo@example.org'), (3, 'twice'), (4, 'twice'); INSERT INTO checks VALUES ('%s', 1);
+                    --! install
+                    --! move b
+                    """.formatted(group, CODE));
+            Await.atMost(Duration.ofSeconds(30))
+                    .until(
+                            "the first connections",
+                            () -> find(lookUps, "checks.code", CODE).equals("1"));
+            assertEquals("2", find(lookUps, "users.email", "bo@EXAMPLE.org"));
+            assertEquals("nobody", find(lookUps, "users.email", "ann@example.org.uk"));
+            assertEquals("nobody", find(lookUps, "users.email", "twice"));
+            assertEquals("nobody", find(lookUps, "checks.code", "' OR true --"));
+            assertThrows(IllegalArgumentException.class, () -> find(lookUps, "users.id", "1"));
+
+            regions.server(TwoRegions.B).close();
+            assertEquals("failed", find(lookUps, "users.email", "cy@example.org"));
+            assertEquals("2", find(lookUps, "users.email", "BO@example.org"));
+            long began = System.nanoTime();
+            long asked = IntStream.range(0, 5_000)
+                    .mapToObj(n -> lookUps.find(new CustomerLookUps.Query("g", "users.email", "guess" + n), false))
+                    .filter(answer -> !answer.handle((customer, failure) -> String.valueOf(failure))
+                            .getNow("")
+                            .contains("per second"))
+                    .count();
+            assertTrue(
+                    asked <= 200 * (2 + (System.nanoTime() - began) / 1e9), asked + " values reached the partitions");
+            assertEquals("1", find(lookUps, "checks.code", CODE));
+        }
+    }
+
+    private static String find(CustomerLookUps lookUps, String column, String value) {
+        return lookUps.find(new CustomerLookUps.Query("g", column, value), false)
+                .thenApply(customer -> customer.orElse("nobody"))
+                .exceptionally(failure -> "failed")
+                .join();
+    }
+}

@@ -1,0 +1,76 @@
+-- Old copies that wait for their deletion outside the application's tables.
+
+--! case jobs and migrations do not meet the rows, and a repair brings them back into the changed tables
+--! group owner_id notes lines>notes
+--! both
+CREATE TABLE notes (owner_id int NOT NULL, id int PRIMARY KEY, title char(3), tags text[], gone int, twice int GENERATED ALWAYS AS (2 * id) STORED, UNIQUE (id, owner_id));
+CREATE TABLE lines (note int NOT NULL REFERENCES notes, body jsonb);
+--! a
+INSERT INTO notes VALUES (1, 10, 'abc', '{x,NULL}', 5), (2, 20, 'def', NULL, 6); INSERT INTO lines VALUES (10, 'null'), (10, NULL);
+--! install
+--! commit b
+--! aside a
+--! verify
+--! expect a (2,1,"{1,2}")
+UPDATE notes SET gone = 7;
+SELECT ((SELECT owner_id FROM notes), (SELECT customer FROM foreshard_tables.away), ARRAY(SELECT customer FROM foreshard_tables.customers('g', '', 9)));
+--! a
+ALTER TABLE notes RENAME title TO heading; ALTER TABLE notes DROP gone, ADD slug text NOT NULL DEFAULT 'none', ADD rank int;
+UPDATE notes SET rank = 1; ALTER TABLE notes ALTER slug DROP DEFAULT, ALTER rank SET NOT NULL;
+--! back a: no longer fits the tables (null value in column "rank"
+--! a
+UPDATE foreshard_tables.old_row SET content = content || '{"rank": "9"}' WHERE name = 'public.notes';
+--! back a
+--! expect a (1,10,abc,"{x,NULL}",20,none,9) 2 1 0
+UPDATE notes SET rank = rank;
+SELECT concat_ws(' ', (SELECT n FROM notes n WHERE id = 10), count(*), count(body), (SELECT count(*) FROM foreshard_tables.old_row)) FROM lines;
+
+--! case a return and the end of the cooldown each remove the rows, and an installation does not
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! commit b
+--! aside a
+--! commit a
+--! aside b
+--! install
+--! expect b 1
+SELECT count(*) FROM foreshard_tables.old_row;
+--! settle
+--! expect a 0
+SELECT count(*) FROM foreshard_tables.old_row;
+--! expect b 0
+SELECT (SELECT count(*) FROM foreshard_tables.old_row) + (SELECT count(*) FROM foreshard_tables.old_copy);
+
+--! case rows that a deletion would refuse are not set aside either
+--! group owner_id posts
+--! both
+CREATE TABLE posts (owner_id int NOT NULL, id int PRIMARY KEY, quotes int REFERENCES posts ON DELETE CASCADE);
+--! a
+INSERT INTO posts VALUES (1, 10);
+--! install
+--! commit b
+--! a
+INSERT INTO posts VALUES (2, 20, 10);
+--! aside a
+--! expect a (2,0)
+SELECT (count(*), (SELECT count(*) FROM foreshard_tables.old_row)) FROM posts;
+
+--! case the guard sees rows that were set aside, and needs none where the customer has never been
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! a
+INSERT INTO notes VALUES (1), (2);
+--! install
+--! commit b
+--! aside a
+--! holding a: version 2
+--! customer 2
+--! both
+ALTER TABLE notes ENABLE ROW LEVEL SECURITY;
+--! holding b: version 0
+--! holding a: row-level security

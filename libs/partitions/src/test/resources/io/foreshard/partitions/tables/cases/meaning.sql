@@ -1,0 +1,119 @@
+-- Rows that would be equal after a move and mean something else, and tables whose rows would stay behind.
+
+--! case ids keep growing, over a long way and a short one, and during a copy
+--! group owner_id notes
+--! both
+CREATE SEQUENCE numbers; CREATE FUNCTION next_number() RETURNS bigint LANGUAGE plpgsql AS $$ BEGIN RETURN nextval('numbers'); END $$;
+CREATE TABLE notes (id bigserial PRIMARY KEY, number bigint DEFAULT next_number(), owner_id int NOT NULL, place int);
+--! sequences
+--! a
+SELECT setval('notes_id_seq', nextval('notes_id_seq') + 16000000); INSERT INTO notes (owner_id, place) SELECT 1, generate_series(1, 3);
+--! install
+--! move b
+--! b
+SELECT setval('notes_id_seq', nextval('notes_id_seq') + 160000000); INSERT INTO notes (owner_id, place) VALUES (1, 4);
+--! large
+--! copy a
+--! b
+INSERT INTO notes (owner_id, place) SELECT 1, generate_series(5, 7);
+--! cutover
+--! expect a 12345678 12345678
+INSERT INTO notes (owner_id, place) VALUES (1, 8);
+SELECT string_agg(place::text, '' ORDER BY id) || ' ' || string_agg(place::text, '' ORDER BY number) FROM notes;
+--! warnings
+
+--! case a sequence that may give blocks of ids is not separated, and stops the moves
+--! group owner_id notes
+--! both
+CREATE SEQUENCE notes_seq INCREMENT 50; CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL);
+--! a
+INSERT INTO notes VALUES (nextval('notes_seq'), 1);
+--! install
+--! sequences
+--! warnings: takes a block of ids
+--! move b: sequence public.notes_seq gives the same numbers
+--! group owner_id notes -notes_seq
+--! install
+--! move b
+
+--! case moves wait while a data migration is rolled out
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, price int); CREATE TABLE django_migrations (id serial, app text, name text, applied timestamptz DEFAULT now());
+--! a
+INSERT INTO notes VALUES (1, 5);
+--! install
+--! a
+UPDATE notes SET price = price * 100; INSERT INTO django_migrations (app, name) VALUES ('shop', 'cents');
+--! move b: table public.django_migrations records 0 schema migrations only at the target
+--! b
+UPDATE notes SET price = price * 100; INSERT INTO django_migrations (id, app, name) VALUES (7, 'shop', 'cents');
+--! move b
+--! large
+--! copy a
+--! a
+INSERT INTO django_migrations (app, name) VALUES ('shop', 'later');
+--! cutover: a schema migration has run at the target
+--! group owner_id notes !django_migrations
+--! install
+--! move a
+
+--! case types, time zones and numbers of transactions
+--! group owner_id notes
+--! a
+CREATE TYPE price AS (net int, tax int);
+--! b
+CREATE TYPE price AS (tax int, net int);
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, total price[], expires timestamp DEFAULT now() + interval '1 hour');
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! move b: type public.price has the fields (net integer, tax integer) only at the source
+--! both
+ALTER TABLE notes DROP total, ADD written xid8;
+--! move b: holds numbers of transactions
+--! both
+ALTER TABLE notes DROP written;
+--! b postgres
+ALTER DATABASE foreshard SET timezone = 'Pacific/Chatham';
+--! warnings: the databases differ in their time zone
+--! move b: column expires of public.notes gets the local time
+--! b postgres
+ALTER DATABASE foreshard RESET timezone;
+--! move b
+
+--! case a new table in any schema stops moves and erasures until it is listed
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE TABLE countries (name text);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! erasable a
+--! both
+CREATE SCHEMA files; CREATE TABLE files.texts (record_type text, record_id int);
+--! install: table files.texts is new and in no list
+--! move b: table files.texts is new
+--! erasable a: table files.texts is new
+--! a
+CREATE TABLE addresses (owner_id int); INSERT INTO addresses VALUES (1);
+--! group owner_id notes -*
+--! install: table addresses has the column owner_id
+--! erasable a: table addresses has the column owner_id
+--! group owner_id notes -files.texts -addresses
+--! install
+--! erasable a: rows stay in public.addresses
+--! move b
+
+--! case a large customer keeps the declaration of its xml
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, body xml);
+--! a
+INSERT INTO notes VALUES (1, '<?xml version="1.0" encoding="UTF-8"?><a/>');
+--! install
+--! large
+--! move b
+--! expect b <?xml version="1.0" encoding="UTF-8"?><a/>
+SELECT body::text FROM notes;
