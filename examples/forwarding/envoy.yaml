@@ -22,7 +22,7 @@ static_resources:
                       domains: ["*"]
                       # This overwrites a client's x-envoy-attempt-count, and the next line removes what else a client could forge.
                       include_request_attempt_count: true
-                      request_headers_to_remove: [foreshard-region, foreshard-partition, foreshard-customer, foreshard-sign-up]
+                      request_headers_to_remove: [foreshard-region, foreshard-partition, foreshard-customer, foreshard-sign-up, foreshard-found, foreshard-named]
                       routes:
                         - match: {prefix: /}
                           route:

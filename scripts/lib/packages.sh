@@ -63,11 +63,11 @@ is_debian() {
     ! grep -qi ubuntu /etc/os-release 2>/dev/null
 }
 
-# The libraries that FrameworksIT runs against the sidecar, and those of examples/forwarding.
+# The libraries that FrameworksIT runs against the sidecar, and those of examples/forwarding and clients/middleware.
 missing_frameworks() {
     local package
     for package in python3-django python3-django-redis python3-redis python3-limits ruby-actionpack ruby-activesupport ruby-redis \
-        python3-flask python3-waitress python3-psycopg2 \
+        python3-flask python3-waitress python3-psycopg2 ruby-activerecord ruby-pg ruby-webrick \
         php-cli php-redis php-illuminate-cache php-illuminate-redis php-illuminate-session; do
         is_installed "$package" || echo "$package"
     done

@@ -19,6 +19,7 @@
     <fileSet><directory>src/main/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/conf</directory><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/monitoring</directory><outputDirectory>monitoring</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>../clients/middleware</directory><outputDirectory>middleware</outputDirectory><fileMode>0644</fileMode></fileSet>
     <!-- The alerts link to the runbook -->
     <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/licenses</directory><outputDirectory>licenses</outputDirectory><fileMode>0644</fileMode></fileSet>

@@ -136,6 +136,24 @@ class ExistingSiteIT {
         assertEquals(8, lookedUp.size());
     }
 
+    @Test
+    void aMiddlewareNamesTheCustomerOnceAndNoClientCan() throws Exception {
+        start("", "");
+        refusals.set(1);
+        assertStatus(
+                200,
+                send(
+                        site,
+                        "POST /session",
+                        "a=b",
+                        "Foreshard-Customer: near",
+                        "Foreshard-Found: true",
+                        "Foreshard-Named: true"));
+        assertEquals(List.of("far", "far"), lookedUp);
+        assertEquals(List.of("far", "far"), servedWith("Foreshard-Customer"));
+        assertEquals(List.of("far-1", "far-1"), servedWith("Foreshard-Partition"));
+    }
+
     private void start(String inHttp, String inServer) throws Exception {
         HttpServer others = HttpServer.create(new InetSocketAddress(loopback(PROXY_ADDRESS), 0), 0);
         others.createContext("/", this::answer);
@@ -179,6 +197,10 @@ class ExistingSiteIT {
             lookedUp.add(customer);
             exchange.getResponseHeaders().add("Foreshard-Region", customer);
             exchange.getResponseHeaders().add("Foreshard-Partition", customer + "-1");
+            exchange.getResponseHeaders().add("Foreshard-Customer", customer);
+        } else if (path.equals("/session") && "false".equals(request.getFirst("Foreshard-Named"))) {
+            exchange.getResponseHeaders().add("Foreshard-Customer", "far");
+            status = 421;
         } else {
             served.add(request);
             status = refusals.getAndSet(0) > 0 ? 421 : 200;
