@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.ControlGroup;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -23,6 +26,8 @@ import io.foreshard.servers.Await;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lookup;
+import io.foreshard.sidecar.items.ReadPath;
+import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Shadows;
 import io.foreshard.sidecar.items.Tier;
@@ -38,7 +43,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -157,6 +165,39 @@ class PrefetchingTest {
         assertEquals(1, count("first.access.hits"));
         assertEquals(2, count("hits"));
         assertEquals(0, count("wasted.items"));
+    }
+
+    /** A request that finds an unmarked copy is not learned from, and the next customer then waits for that item. */
+    @Test
+    void a_prefetched_copy_is_marked_before_a_request_can_find_it() {
+        AtomicReference<Runnable> onFill = new AtomicReference<>();
+        RegionalCache observed = Reflection.newProxy(RegionalCache.class, (proxy, method, arguments) -> {
+            if (method.getName().equals("fill")) {
+                Objects.requireNonNull(onFill.get()).run();
+            }
+            return method.invoke(RegionalCache.NONE, arguments);
+        });
+        var timer = Executors.newSingleThreadScheduledExecutor();
+        running.add(timer::shutdownNow);
+        var shadows = new Shadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry());
+        DataPlane plane = running.add(new DataPlane(
+                SettingRecords.defaults(SidecarSettings.class),
+                sidecar.plane.homes(),
+                observed,
+                shadows,
+                key -> true,
+                timer,
+                ModelSidecar.CLOCK));
+        AtomicBoolean wasMarked = new AtomicBoolean();
+        onFill.set(() -> wasMarked.set(
+                Objects.requireNonNull(plane.local().get(key("c:x"))).isAwaited()));
+
+        var wanted = new ReadPath.Wanted(key("c:x"), ModelSidecar.CLOCK.millis() + 60_000);
+        assertEquals(
+                Tier.REMOTE_HOME,
+                plane.reads().prefetch(List.of(wanted)).get(0).join().tier());
+
+        assertTrue(wasMarked.get());
     }
 
     @Test

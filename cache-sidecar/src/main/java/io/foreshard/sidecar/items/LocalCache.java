@@ -154,7 +154,11 @@ public final class LocalCache {
 
     /** Records that the copy was fetched before any request. */
     void markPrefetched(ItemCopy copy, long untilMillis) {
-        change(copy.key(), held -> held.isSameReadAs(copy) ? held.with(untilMillis, ItemCopy.Origin.AWAITED) : held);
+        change(
+                copy.key(),
+                held -> held.isSameReadAs(copy) && !held.isPrefetched()
+                        ? held.with(untilMillis, ItemCopy.Origin.AWAITED)
+                        : held);
     }
 
     /** Records a request for a prefetched copy, which is kept like any other from now on. Returns whether it was the first. */

@@ -238,7 +238,10 @@ public final class ReadPath {
         for (Lookup lookup : lookups) {
             fromRegion.giveBack(bytesOf(lookup.found));
             ItemCopy copy = lookup.found.copy();
-            if (copy != null && isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
+            ItemCopy arrived = copy == null ? null : cached(lookup.key, now);
+            if (arrived != null && arrived.isAwaited()) { // a prefetch has ended since the local cache was asked
+                answer(lookup, arrived, Tier.LOCAL_CACHE);
+            } else if (copy != null && isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
                 answer(lookup, copy, Tier.REGIONAL_CACHE);
                 if (lookup.isStanding && !lookup.isPrefetch()) {
                     listener.spared(copy);
@@ -328,9 +331,12 @@ public final class ReadPath {
         if (!lookup.isPrefetch()) {
             local.markSuperseded(lookup.key);
         }
+        // A request can find the copy as soon as it is kept, and has to see that it was prefetched.
+        boolean isAwaited = lookup.isPrefetch() && homes.tierOf(read.home().partition()) == Tier.REMOTE_HOME;
+        ItemCopy held = isAwaited ? copy.with(lookup.keepUntilMillis, ItemCopy.Origin.AWAITED) : copy;
         // No cache ever answers for a strict key, so a copy of it would only spread sessions over the regions.
         if (!lookup.key.isStrict()
-                && local.fill(copy, lookup.token, now)
+                && local.fill(held, lookup.token, now)
                 && copy.watermark().clocksAgree()) {
             regional.fill(copy, lookup.found.token());
         }

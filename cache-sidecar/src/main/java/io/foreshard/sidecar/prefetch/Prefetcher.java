@@ -305,6 +305,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private void requested(Key key) {
         reads.requested(key);
+        ledger.fetch(key); // the request may have come before the rest of the batch
         if (ledger.access(key)) {
             lookAhead(List.of(key));
             if (runs.begins(key)) {
