@@ -53,8 +53,13 @@ class LatencyProxyIT {
 
     @Test
     void anAnswerTakesOneRoundTripAndTheFirstOneTwo() throws IOException {
+        // The proxy counts the handshake from when it accepts, which can be before connect() returns.
+        assertTookAtLeast(2 * ROUND_TRIP_MILLIS, () -> {
+            try (Socket first = connect()) {
+                exchange(first);
+            }
+        });
         try (Socket socket = connect()) {
-            assertTookAtLeast(2 * ROUND_TRIP_MILLIS, () -> exchange(socket));
             for (int i = 0; i < 5; i++) {
                 assertTookAtLeast(ROUND_TRIP_MILLIS, () -> exchange(socket));
             }
