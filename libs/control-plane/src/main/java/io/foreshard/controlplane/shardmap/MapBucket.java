@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
     private static final int MAX_LOAD_ATTEMPTS = 3;
 
     private final int number;
+    private final Semaphore loadPermits;
     private final EtcdClient client;
     private final MapCodec codec;
     private final Cache<String, CustomerEntries> customers;
@@ -60,9 +62,11 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
     MapBucket(
             int number,
             EtcdClient client,
+            Semaphore loadPermits,
             Cache<String, CustomerEntries> customers,
             Consumer<List<ShardMapChange>> changes) {
         this.number = number;
+        this.loadPermits = loadPermits;
         this.client = client;
         this.codec = new MapCodec(client.keys());
         this.customers = customers;
@@ -88,6 +92,12 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
         if (running != null) {
             return running.result().copy();
         }
+        if (!loadPermits.tryAcquire()) {
+            String why = "the shard map of " + ShardMapReader.MAX_LOADS + " customers is being read already";
+            fail(customerId, load, new ControlPlaneException(ControlPlaneException.Code.OVERLOADED, why));
+            return load.result().copy();
+        }
+        var unused = load.result().whenComplete((entries, failure) -> loadPermits.release());
         // Elsewhere: the answer may be there before this thread continues, and taking it in waits for the lock.
         if (!client.later(Duration.ZERO, () -> read(customerId, load, 1))) {
             fail(customerId, load, client.failure(new IllegalStateException("closed"), "the shard map of a customer"));

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -35,7 +36,13 @@ public final class ShardMapReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardMapReader.class);
     private static final Duration CONTACT_EVERY = Duration.ofSeconds(1);
 
+    /**
+     * Further customers are refused at once, and their callers {@link #guess}. A longer queue would let its answers time out, and delay the renewal of the lease.
+     */
+    static final int MAX_LOADS = EtcdClient.MAX_IN_FLIGHT / 4;
+
     private final EtcdClient client;
+    private final Semaphore loadPermits = new Semaphore(MAX_LOADS);
     private final Cache<String, CustomerEntries> customers;
     private final AtomicReferenceArray<@Nullable MapBucket> buckets = new AtomicReferenceArray<>(Keys.BUCKETS);
     private final List<Consumer<ShardMapChange>> listeners = new CopyOnWriteArrayList<>();
@@ -100,7 +107,8 @@ public final class ShardMapReader implements AutoCloseable {
         if (known.isPresent() && known.get().home().epoch() >= minEpoch) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return located(item, bucket(item).loadAnew(item.customerId()));
+        // Without a minimum, a read that is under way will do.
+        return minEpoch <= 0 ? locate(item) : located(item, bucket(item).loadAnew(item.customerId()));
     }
 
     /**
@@ -174,7 +182,7 @@ public final class ShardMapReader implements AutoCloseable {
         if (bucket != null) {
             return bucket;
         }
-        MapBucket created = new MapBucket(number, client, customers, this::publish);
+        MapBucket created = new MapBucket(number, client, loadPermits, customers, this::publish);
         if (buckets.compareAndSet(number, null, created)) {
             return created;
         }

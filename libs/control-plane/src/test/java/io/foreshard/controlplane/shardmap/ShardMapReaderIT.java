@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +117,26 @@ class ShardMapReaderIT {
     }
 
     @Test
+    void aFloodOfUnknownCustomersLeavesCallsForTheOtherWork() {
+        try (ShardMapReader reader = new ShardMapReader(client, 10_000)) {
+            assertTrue(reader.awaitRule(SOON));
+            etcd.pause();
+            long refusedAtOnce = IntStream.range(0, EtcdClient.MAX_IN_FLIGHT)
+                    .filter(i -> reader.locate(new ItemId("new" + i, "profile")).isCompletedExceptionally())
+                    .count();
+            etcd.resume();
+
+            assertTrue(refusedAtOnce >= EtcdClient.MAX_IN_FLIGHT / 2, refusedAtOnce + " were refused");
+            Fixtures.await(
+                    "the map is read again",
+                    SOON,
+                    () -> reader.locate(ITEM)
+                            .handle((found, failure) -> failure == null)
+                            .join());
+        }
+    }
+
+    @Test
     void aRedirectIsAnsweredByAFreshRead() {
         try (ShardMapReader reader = new ShardMapReader(client, 10_000)) {
             now(reader.locate(ITEM));
@@ -143,7 +165,8 @@ class ShardMapReaderIT {
     @Test
     void whoAsksForACustomerDoesNotWaitForAListing() {
         Cache<String, CustomerEntries> customers = Caffeine.newBuilder().build();
-        try (MapBucket bucket = new MapBucket(Keys.bucket(ITEM.customerId()), client, customers, changes -> {})) {
+        try (MapBucket bucket =
+                new MapBucket(Keys.bucket(ITEM.customerId()), client, new Semaphore(1), customers, changes -> {})) {
             CompletableFuture<CustomerEntries> loaded;
             synchronized (bucket) {
                 loaded = assertTimeoutPreemptively(SOON, () -> bucket.load(ITEM.customerId()));
