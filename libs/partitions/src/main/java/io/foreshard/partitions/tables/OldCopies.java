@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 final class OldCopies {
     private static final Logger LOG = LoggerFactory.getLogger(OldCopies.class);
     private static final int CLAIMED = 8;
+
+    /** Deletions share the thread of these. Further large copies are claimed again later. */
+    private static final int MAX_WAITING_LARGE = 16;
+
     private static final String SET_ASIDE = "SELECT foreshard_tables.set_aside(?, ?, ?)";
 
     private final PostgresPool pool;
@@ -58,7 +62,9 @@ final class OldCopies {
 
     private void setSmallAside(ItemId item) {
         try {
-            if (!pool.write(work(item, Math.max(1, TableGroupStore.fewRows))) && large.add(item)) {
+            if (!pool.write(work(item, Math.max(1, TableGroupStore.fewRows)))
+                    && large.size() < MAX_WAITING_LARGE
+                    && large.add(item)) {
                 forLarge.execute(() -> setLargeAside(item));
             }
         } catch (StoreException e) {

@@ -71,7 +71,7 @@ class MiddlewareIT {
                     id + " ann+1@example.org",
                     regions.run(TwoRegions.A, "SELECT string_agg(id || ' ' || email, ',') FROM users"));
             assertThatARequestIsDoneWholeOrNotAtAll(
-                    id, header(created, "Set-Cookie").split(";", 2)[0]);
+                    id, header(created, "Set-Cookie").split(";", 2)[0], !interpreter.equals("node"));
         }
     }
 
@@ -83,7 +83,7 @@ class MiddlewareIT {
         assertEquals(503, post("/by/abc", NAMED, "true").statusCode());
     }
 
-    private void assertThatARequestIsDoneWholeOrNotAtAll(String id, String cookie) throws Exception {
+    private void assertThatARequestIsDoneWholeOrNotAtAll(String id, String cookie, boolean hasModels) throws Exception {
         assertEquals(id, header(post("/visit", "Cookie", cookie, NAMED, "false"), CUSTOMER));
         String[] routed = {"Cookie", cookie, NAMED, "true", FOUND, "true", CUSTOMER, id};
         assertEquals(200, post("/visit", routed).statusCode());
@@ -93,8 +93,11 @@ class MiddlewareIT {
                 "a session needs no sidecar at its home");
         assertEquals(500, post("/visit/failed", routed).statusCode());
         assertEquals(500, post("/visit/swallowed", routed).statusCode());
-        var unused = post("/invite", routed);
-        assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
+        // Express has no models whose creation a middleware could see.
+        if (hasModels) {
+            var unused = post("/invite", routed);
+            assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
+        }
         Move move = regions.move(id, TwoRegions.B);
         assertEquals(Optional.empty(), move.copy().or(move::prepare));
         assertEquals(421, post("/visit", routed).statusCode());

@@ -117,3 +117,14 @@ INSERT INTO notes VALUES (1, '<?xml version="1.0" encoding="UTF-8"?><a/>');
 --! move b
 --! expect b <?xml version="1.0" encoding="UTF-8"?><a/>
 SELECT body::text FROM notes;
+
+--! case an erasure names a table into which it cannot look
+--! group owner_id notes -audit
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! both postgres
+CREATE TABLE public.audit (owner_id int);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! erasable a: rows stay in public.audit (presumably
