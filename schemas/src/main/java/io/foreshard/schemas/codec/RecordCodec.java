@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
@@ -21,6 +22,8 @@ import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One kind of record as Avro single-object bytes and back. A record of another writer's version is resolved by
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordCodec<T extends SpecificRecord> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RecordCodec.class);
     private static final int MAX_WRITERS = 64;
     private static final int INITIAL_BUFFER_BYTES = 256;
     private static final int MAX_BUFFER_KEPT_BYTES = 1 << 20;
@@ -42,6 +46,7 @@ public final class RecordCodec<T extends SpecificRecord> {
     private final SpecificDatumWriter<T> writer;
     private final DatumReader<T> reader;
     private final SchemaSource source;
+    private final AtomicBoolean hasReportedUnknownSchema = new AtomicBoolean();
     private final Map<Long, DatumReader<T>> otherReaders = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Workspace> idle = new AtomicReference<>();
 
@@ -125,6 +130,9 @@ public final class RecordCodec<T extends SpecificRecord> {
 
     private Decoded<T> resolveAndRead(long writtenWith, byte[] bytes) {
         Optional<Schema> found = released(writtenWith).or(() -> source.find(writtenWith));
+        if (found.isEmpty() && source.equals(SchemaSource.NONE)) {
+            return rejectWithoutSource(writtenWith);
+        }
         if (found.isEmpty()) {
             return Decoded.rejected(
                     RejectionReason.UNKNOWN_SCHEMA,
@@ -144,6 +152,17 @@ public final class RecordCodec<T extends SpecificRecord> {
             otherReaders.put(writtenWith, resolving);
         }
         return read(resolving, bytes);
+    }
+
+    /** After an upgrade of the writers this meets every record, and a consumer that skips rejections would not notice. */
+    private Decoded<T> rejectWithoutSource(long writtenWith) {
+        String why = "schema " + SingleObject.hex(writtenWith)
+                + " is unknown to this jar, and may be a later version of " + schema.getName()
+                + "; give the reader a SchemaDirectory, which looks it up in the schemas topic";
+        if (!hasReportedUnknownSchema.getAndSet(true)) {
+            LOG.error("records are rejected: {}", why);
+        }
+        return Decoded.rejected(RejectionReason.UNKNOWN_SCHEMA, why);
     }
 
     /** The version of an earlier release: programs written against it had no need to publish it. */

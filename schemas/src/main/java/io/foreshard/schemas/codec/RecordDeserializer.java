@@ -12,6 +12,7 @@ public final class RecordDeserializer<T extends SpecificRecord> implements Deser
 
     private final RecordCodec<T> codec;
 
+    /** @param source a {@link SchemaDirectory}, so that the consumer keeps reading after an upgrade of Foreshard */
     public RecordDeserializer(Class<T> type, SchemaSource source) {
         this.codec = RecordCodec.of(type, source);
     }
