@@ -10,6 +10,7 @@ import io.foreshard.benchmarks.placement.PlacementBenchmark;
 import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
+import io.foreshard.benchmarks.tables.PauseBenchmark;
 import io.foreshard.benchmarks.tables.TablesBenchmark;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.soak.SidecarSoak;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
             GrowthBenchmark.class,
             JmhBenchmark.class,
             MigrationBenchmark.class,
+            PauseBenchmark.class,
             PipelineBenchmark.class,
             PlacementBenchmark.class,
             PrefetchBenchmark.class,
