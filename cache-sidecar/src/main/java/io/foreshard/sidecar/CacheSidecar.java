@@ -1,6 +1,7 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.UncaughtErrors;
@@ -10,7 +11,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Starts the sidecar of one region. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
+/** Starts the sidecar of one region. Exit codes: 143 stopped by SIGTERM, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
 @CommandLine.Command(
         name = "cache-sidecar",
         mixinStandardHelpOptions = true,
@@ -52,6 +53,9 @@ public final class CacheSidecar implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return Service.run(() -> new SidecarProcess(ForeshardConfiguration.load(config), new Region(region), clock));
+        return Service.run(() -> {
+            Region own = new Region(region);
+            return new SidecarProcess(ForeshardConfiguration.loadFor(NeededSecrets.ofSidecar(own), config), own, clock);
+        });
     }
 }

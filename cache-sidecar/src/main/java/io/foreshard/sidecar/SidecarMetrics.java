@@ -1,6 +1,8 @@
 package io.foreshard.sidecar;
 
+import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
 import io.foreshard.partitions.ClockWatch;
 import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -62,6 +64,17 @@ final class SidecarMetrics implements RequestLog {
 
     PrometheusMeterRegistry registry() {
         return registry;
+    }
+
+    /** The label is not called "region", because many installations give that name to a label of the scraped target. */
+    void watch(Region region, SessionLease lease) {
+        Gauge.builder("foreshard.sidecar.region", () -> 1)
+                .description("Always 1; its label names the region that this sidecar serves")
+                .tag("sidecar_region", region.name())
+                .register(registry);
+        Gauge.builder("foreshard.etcd.up", () -> lease.isHeld() ? 1 : 0)
+                .description("1 while this process holds its lease in etcd")
+                .register(registry);
     }
 
     /** Reports whether a home answers, and what waits for it. */

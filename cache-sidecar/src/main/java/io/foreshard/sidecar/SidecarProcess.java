@@ -71,6 +71,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -136,6 +137,7 @@ final class SidecarProcess implements Service {
     private final KeyRuleAgreement keyRules;
     private final Readiness readiness;
     private volatile boolean ready;
+    private volatile boolean stopping;
 
     /**
      * Starts it; without etcd it goes by the rule that the stores hold, and waits until one answers.
@@ -167,6 +169,7 @@ final class SidecarProcess implements Service {
         boolean etcdAnswers =
                 FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), FIRST_CONTACT);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
+        metrics.watch(region, lease);
         FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, FIRST_CONTACT);
         keyRules = new KeyRuleAgreement(
                 configuration,
@@ -220,14 +223,16 @@ final class SidecarProcess implements Service {
         }
     }
 
+    /** In a container, every sidecar is process 1. */
     private String name() {
-        return region + "-" + ProcessHandle.current().pid();
+        long pid = ProcessHandle.current().pid();
+        return region + "-" + (pid == 1 ? System.getenv().getOrDefault("HOSTNAME", "1") : pid);
     }
 
     private void serveHealth() {
         if (own.metricsPort() > 0) {
             resources.add(new StatusServer(
-                            own.bindAddress(),
+                            Objects.requireNonNullElse(own.metricsAddressOrNull(), own.bindAddress()),
                             own.metricsPort(),
                             "sidecars.*.metricsPort",
                             () -> metrics.registry().scrape(),
@@ -239,7 +244,7 @@ final class SidecarProcess implements Service {
 
     private ProbeResult readiness() {
         ProbeResult tasks = supervisor.health();
-        return ready ? readiness.addTo(tasks) : tasks.require(false, "it is starting or stopping");
+        return ready && !stopping ? readiness.addTo(tasks) : tasks.require(false, "it is starting or stopping");
     }
 
     /** The answer of FORESHARD.HOME; that command knows users, and HTTP does not. */
@@ -247,6 +252,10 @@ final class SidecarProcess implements Service {
         if (!configuration.sidecar().users().isEmpty()) {
             throw new IllegalArgumentException(
                     "sidecar.users is set: log in at sidecars.*.forwardingPort, or use FORESHARD.HOME");
+        }
+        if (own.metricsAddressOrNull() != null) {
+            throw new IllegalArgumentException(
+                    "sidecars.*.metricsAddress is set: ask at sidecars.*.forwardingPort, or use FORESHARD.HOME");
         }
         ItemId spelled = itemOf(key, configuration.tables().keySet());
         Map<String, Object> home = directory
@@ -407,10 +416,16 @@ final class SidecarProcess implements Service {
         return metrics;
     }
 
+    @Override
+    public Duration drainDelay() {
+        return own.drainDelay();
+    }
+
     /** Answers what has arrived and takes nothing more; as long as a request may take, but not for ever. */
     @Override
     public void drain() throws InterruptedException {
-        ready = false;
+        stopping = true;
+        Thread.sleep(drainDelay().toMillis());
         listeners.finish();
         long longest = configuration.sidecar().requestTimeout().toNanos();
         long until = System.nanoTime() + Math.min(longest, MAX_DRAIN.toNanos());

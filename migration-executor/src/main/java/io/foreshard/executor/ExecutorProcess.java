@@ -67,6 +67,7 @@ final class ExecutorProcess implements Service {
         Outbox outbox = resources.add(
                 new Outbox(configuration.kafka(), configuration.kafka().clientProperties(region), supervisor));
         this.engine = new MigrationEngine(configuration, session, outbox, resources, supervisor);
+        engine.metrics().watch(session.plane().lease());
         this.startUp = new StartUp(configuration, session, engine, outbox, resources, supervisor);
         try {
             this.api = resources.add(new StatusServer(

@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.core.Region;
 import io.foreshard.runtime.Service;
 import io.foreshard.runtime.UncaughtErrors;
@@ -9,7 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Starts one migration executor. Exit codes: 0 stopped, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
+/** Starts one migration executor. Exit codes: 143 stopped by SIGTERM, 1 could not start, 2 wrong use or configuration, 3 uncaught error. */
 @CommandLine.Command(
         name = "executor",
         mixinStandardHelpOptions = true,
@@ -47,7 +48,7 @@ public final class MigrationExecutor implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return Service.run(() -> {
-            ForeshardConfiguration configuration = ForeshardConfiguration.load(config);
+            ForeshardConfiguration configuration = ForeshardConfiguration.loadFor(NeededSecrets.EXECUTOR, config);
             return ExecutorProcess.start(configuration, id, region(configuration));
         });
     }

@@ -120,6 +120,9 @@ class ForeshardCommandIT {
             Map<ConfigResource, Config> now =
                     admin.describeConfigs(List.of(policies)).all().get();
             assertTrue(now.toString().contains("name=cleanup.policy, value=compact"), now.toString());
+            var map = new ConfigResource(ConfigResource.Type.TOPIC, servers.topicPrefix + "shard-map");
+            String ofMap = admin.describeConfigs(List.of(map)).all().get().toString();
+            assertTrue(ofMap.contains("name=max.compaction.lag.ms, value=604800000"), ofMap);
             assertEquals(0, run("check").code());
         }
     }

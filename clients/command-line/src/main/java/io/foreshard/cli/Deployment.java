@@ -1,6 +1,7 @@
 package io.foreshard.cli;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -43,7 +44,8 @@ public final class Deployment {
     /** Read at the first call. */
     public ForeshardConfiguration configuration() {
         if (loaded == null) {
-            loaded = ForeshardConfiguration.load(Path.of(config.isEmpty() ? "foreshard.yaml" : config));
+            loaded = ForeshardConfiguration.loadFor(
+                    NeededSecrets.COMMAND, Path.of(config.isEmpty() ? "foreshard.yaml" : config));
         }
         return loaded;
     }

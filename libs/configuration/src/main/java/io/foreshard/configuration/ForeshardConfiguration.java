@@ -92,6 +92,11 @@ public record ForeshardConfiguration(
         return ConfigurationDocument.read(file).toConfiguration(environment);
     }
 
+    /** Reads a file as {@link #load(Path)} does, but only the secret files that one program needs. */
+    public static ForeshardConfiguration loadFor(NeededSecrets program, Path file) {
+        return ConfigurationDocument.read(file).toConfiguration(System.getenv(), program);
+    }
+
     /** Regions, round trips and partitions as the core knows them. */
     public Topology toTopology() {
         Map<PartitionId, Region> places = new TreeMap<>();

@@ -18,20 +18,32 @@ public final class Secret implements Serializable {
 
     private final String first;
     private final String file;
+    private final boolean deferred;
     private transient volatile @Nullable String lastRead;
 
     public Secret(String value) {
-        this(value, "");
+        this(value, "", false);
     }
 
-    private Secret(String first, String file) {
+    private Secret(String first, String file, boolean deferred) {
+        this.deferred = deferred;
         this.first = first;
         this.file = file;
     }
 
     /** The content without surrounding white space. */
     public static Secret inFile(Path file) throws IOException {
-        return new Secret(Files.readString(file).strip(), file.toString());
+        return new Secret(Files.readString(file).strip(), file.toString(), false);
+    }
+
+    /** Does not open the file before the value is asked for, so a process that never uses the secret needs no right to it. */
+    public static Secret deferred(Path file) {
+        return new Secret("", file.toString(), true);
+    }
+
+    /** Whether its file was left unread at the start, so that there was nothing to check. */
+    public boolean isDeferred() {
+        return deferred;
     }
 
     /**
@@ -39,7 +51,12 @@ public final class Secret implements Serializable {
      * Use {@link #current()} to decide whom to admit.
      */
     public String value() {
-        return current().orElseGet(() -> Objects.requireNonNullElse(lastRead, first));
+        String value = current().orElseGet(() -> Objects.requireNonNullElse(lastRead, first));
+        if (value.isEmpty() && isDeferred()) {
+            throw new IllegalStateException(
+                    "the secret in " + file + " is needed, but that file is missing, unreadable or empty");
+        }
+        return value;
     }
 
     /** Returns the secret with which others are admitted now. There is none while its file is missing, unreadable or empty. */

@@ -3,6 +3,7 @@ package io.foreshard.configuration;
 import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,19 @@ public record SidecarConfiguration(
 
         @Setting(value = "0", range = "0..65535", text = "HTTP port for health and metrics; 0 turns it off")
         int metricsPort,
+
+        @Setting(
+                text =
+                        "Address of that port, if it is not to be bindAddress; the port then answers no look-ups of homes")
+        @Nullable
+        String metricsAddressOrNull,
+
+        @Setting(
+                value = "0s",
+                range = "0s..1m",
+                text =
+                        "How long a sidecar keeps serving after SIGTERM while /ready fails, so that a load balancer can take it out first")
+        Duration drainDelay,
 
         @Setting(
                 value = "0",

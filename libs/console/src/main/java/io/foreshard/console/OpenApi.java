@@ -43,7 +43,8 @@ final class OpenApi {
                 .put("title", "Foreshard")
                 .put("version", Build.CURRENT.version())
                 .put("description", "What operators can ask and do. Later releases may add fields and enum values.");
-        document.putArray("servers").addObject().put("url", "/");
+        // The address is relative to this document, so that it also holds below the path of a proxy.
+        document.putArray("servers").addObject().put("url", ".");
         ArrayNode security = document.putArray("security");
         security.addObject().putArray("token");
         security.addObject(); // no token is needed while none is configured

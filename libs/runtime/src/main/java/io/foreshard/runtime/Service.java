@@ -1,7 +1,9 @@
 package io.foreshard.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /** A process that runs until a signal stops it. */
@@ -13,6 +15,11 @@ public interface Service extends AutoCloseable {
 
     /** The exit code after an uncaught error, which the JVM also uses for {@code -XX:+ExitOnOutOfMemoryError}. */
     int CRASHED = 3;
+
+    /** The time that {@link #drain} spends before it begins, which does not count against the limit on stopping. */
+    default Duration drainDelay() {
+        return Duration.ZERO;
+    }
 
     /** Accepts no new work and finishes what has begun; called before {@link #close}. */
     void drain() throws InterruptedException;
@@ -40,9 +47,11 @@ public interface Service extends AutoCloseable {
     static int run(Start start) throws InterruptedException {
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitEnd(stop, stopped), "shutdown"));
+        AtomicLong delayMillis = new AtomicLong();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitEnd(stop, stopped, delayMillis.get()), "shutdown"));
         LoggerFactory.getLogger(Service.class).info("{} on Java {}", Build.CURRENT, Runtime.version());
         try (Service service = start.start()) {
+            delayMillis.set(service.drainDelay().toMillis());
             stop.await();
             service.drain();
             return STOPPED;
@@ -57,11 +66,11 @@ public interface Service extends AutoCloseable {
         }
     }
 
-    /** The JVM exits when its shutdown hooks have ended, so this one waits for the main thread, up to 15 s. */
-    private static void awaitEnd(CountDownLatch stop, CountDownLatch stopped) {
+    /** The JVM exits when its shutdown hooks have ended, so this one waits for the main thread, up to 15 s after the delay. */
+    private static void awaitEnd(CountDownLatch stop, CountDownLatch stopped, long delayMillis) {
         stop.countDown();
         try {
-            boolean unused = stopped.await(15, TimeUnit.SECONDS);
+            boolean unused = stopped.await(delayMillis + 15_000, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

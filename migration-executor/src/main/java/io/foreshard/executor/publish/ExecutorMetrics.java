@@ -1,5 +1,6 @@
 package io.foreshard.executor.publish;
 
+import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
@@ -77,6 +78,12 @@ public final class ExecutorMetrics {
         new ProcessorMetrics().bindTo(registry);
         // Prometheus sees no increase in a counter's first sample, so an alert would miss the first aborts of a cause.
         CAUSES_OF_ABORTS.forEach(cause -> transitions(MigrationState.ABORTED.name(), cause));
+    }
+
+    public void watch(SessionLease lease) {
+        Gauge.builder("foreshard.etcd.up", () -> lease.isHeld() ? 1 : 0)
+                .description("1 while this process holds its lease in etcd")
+                .register(registry);
     }
 
     /** Shows what a runner has in work. The elected executor adds the parked migrations, so that the sum over all executors counts each migration once. */

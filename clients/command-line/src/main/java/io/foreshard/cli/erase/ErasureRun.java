@@ -1,6 +1,7 @@
 package io.foreshard.cli.erase;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.CompactionBound;
 import io.foreshard.cli.Deployment;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.PartitionId;
@@ -8,8 +9,10 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.status.ServerChecks;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.erasure.CustomerErasure;
 import io.foreshard.workflows.erasure.ErasurePlan;
 import java.time.Duration;
@@ -61,6 +64,8 @@ final class ErasureRun {
         }
         record.policies(policies.byId().values());
         var retention = topics.retention();
+        var compaction = CompactionBound.ensure(
+                servers.admin(), new ServerChecks(servers), deployment.topicName(Topic.SHARD_MAP));
 
         CustomerErasure erasure = CustomerErasure.begin(plan, servers.etcd(), stores, Instant.now());
         erasure.awaitMoves(timeout);
@@ -84,6 +89,7 @@ final class ErasureRun {
         record.jobs(new JobQueries(servers, timeout).erase(customer));
         erasure.openStores();
         erasure.finish();
+        record.compaction(compaction);
         return record.finished(retention, Instant.now());
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.cli.erase;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.CompactionBound;
 import io.foreshard.cli.Deployment;
 import io.foreshard.core.PartitionId;
 import io.foreshard.operations.kafka.TopicReading;
@@ -29,8 +30,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -72,18 +71,10 @@ record ErasureTopics(Deployment deployment, Admin admin, Duration timeout) {
         await(admin.describeConfigs(topics).all(), "DescribeConfigs")
                 .forEach((topic, settings) -> kept.put(
                         topic.name(),
-                        millis(settings, TopicConfig.RETENTION_MS_CONFIG)
-                                .flatMap(retention -> millis(settings, TopicConfig.SEGMENT_MS_CONFIG)
+                        CompactionBound.limit(settings, TopicConfig.RETENTION_MS_CONFIG)
+                                .flatMap(retention -> CompactionBound.limit(settings, TopicConfig.SEGMENT_MS_CONFIG)
                                         .map(retention::plus))));
         return kept;
-    }
-
-    private static Optional<Duration> millis(Config settings, String name) {
-        return Optional.ofNullable(settings.get(name))
-                .map(ConfigEntry::value)
-                .map(Long::parseLong)
-                .filter(millis -> millis >= 0 && millis < Long.MAX_VALUE)
-                .map(Duration::ofMillis);
     }
 
     /** Returns the partitions whose publisher has sent a heartbeat beyond the given sequence in time. Kafka then has all changes up to it. */

@@ -3,6 +3,7 @@ package io.foreshard.cli.erase;
 import io.foreshard.cli.erase.ErasureRecord.Erased;
 import io.foreshard.cli.erase.ErasureRecord.Expiring;
 import io.foreshard.cli.erase.ErasureRecord.Staying;
+import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
@@ -131,6 +132,22 @@ final class RecordWriter {
         erased.add(new Erased(KAFKA, "keys of " + shardMapTopic(), items));
     }
 
+    /** Kafka closes a segment only when a later record arrives, so even a bound gives no date. */
+    void compaction(Optional<Duration> bound) {
+        if (!plan.isKnown()) {
+            return;
+        }
+        String what = "earlier records of " + shardMapTopic();
+        bound.ifPresentOrElse(
+                lag -> expires.add(new Expiring(
+                        KAFKA,
+                        what,
+                        "after " + DurationText.format(lag)
+                                + ", once their partition gets another record; tombstones after delete.retention.ms more",
+                        null)),
+                () -> stays.add(new Staying(KAFKA, what, "max.compaction.lag.ms has no limit, and could not be set")));
+    }
+
     private String shardMapTopic() {
         return configuration.kafka().name(Topic.SHARD_MAP);
     }
@@ -152,7 +169,10 @@ final class RecordWriter {
             }
         }
         expires.add(new Expiring(
-                "jobs", "their state in checkpoints and savepoints", "when those are replaced or deleted", null));
+                "jobs",
+                "their state in checkpoints and savepoints",
+                "when those are deleted; with RocksDB, later checkpoints keep it until the job is restored from a new savepoint",
+                null));
         stays.add(new Staying(
                 "jobs",
                 "the id with its home, and the time of the erasure",
@@ -162,7 +182,11 @@ final class RecordWriter {
     /** @param retention how long each topic keeps a record at most, if it has a limit */
     ErasureRecord finished(Map<String, Optional<Duration>> retention, Instant now) {
         topics(retention, now);
-        expires.add(new Expiring(ETCD, "earlier revisions of its keys", "when etcd compacts its history", null));
+        expires.add(new Expiring(
+                ETCD,
+                "earlier revisions of its keys",
+                "when etcd has compacted its history, was defragmented and has recycled its write-ahead log, which has no time limit",
+                null));
         if (plan.isKnown()) {
             expires.add(new Expiring(
                     "stores",
@@ -204,10 +228,6 @@ final class RecordWriter {
                 stays.add(new Staying(KAFKA, what, "the retention has no limit"));
             }
         });
-        if (plan.isKnown()) {
-            expires.add(new Expiring(
-                    KAFKA, "earlier records of " + shardMapTopic(), "when Kafka compacts the topic", null));
-        }
     }
 
     private void tablesLeft() {

@@ -1,6 +1,7 @@
 package io.foreshard.cli.setup;
 
 import io.foreshard.cli.CommandFailure;
+import io.foreshard.cli.CompactionBound;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -159,7 +160,9 @@ public abstract class Checkup extends DeploymentCommand {
             rule = setup.ofEtcd();
         }
         String found = checks.etcd();
-        new EtcdCheck(client).warnings().forEach(warning -> out().println("WARNING etcd: " + warning));
+        EtcdCheck check = new EtcdCheck(client);
+        Stream.concat(check.warnings().stream(), create ? Stream.empty() : check.versionWarnings().stream())
+                .forEach(warning -> out().println("WARNING etcd: " + warning));
         return found;
     }
 
@@ -195,6 +198,11 @@ public abstract class Checkup extends DeploymentCommand {
         Set<String> missing = checks.missingTopics();
         create(admin, checks, missing);
         settings(admin, checks);
+        String map = deployment.topicName(Topic.SHARD_MAP);
+        if (CompactionBound.ensure(admin, checks, map).isEmpty()) {
+            out().println("WARNING kafka: max.compaction.lag.ms of topic " + map
+                    + " could not be set, so the keys of erased customers may stay there");
+        }
         return checks.topics().size() + " topics" + (missing.isEmpty() ? "" : ", created " + missing);
     }
 

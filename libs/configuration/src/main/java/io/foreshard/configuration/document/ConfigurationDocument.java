@@ -4,6 +4,7 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.Violation;
@@ -171,7 +172,12 @@ public final class ConfigurationDocument {
      * @throws ConfigurationException naming everything that is wrong
      */
     public ForeshardConfiguration toConfiguration(Map<String, String> environment) {
-        ConfigurationReader reader = new ConfigurationReader(root, folder, environment);
+        return toConfiguration(environment, NeededSecrets.ALL);
+    }
+
+    /** Does the same, but leaves the files of secrets unread that the program does not need. */
+    public ForeshardConfiguration toConfiguration(Map<String, String> environment, NeededSecrets needed) {
+        ConfigurationReader reader = new ConfigurationReader(root, folder, environment, needed);
         Values values = reader.read();
         List<Violation> violations = new ArrayList<>(reader.violations());
         new CrossChecks(values, violations).check();
@@ -185,7 +191,7 @@ public final class ConfigurationDocument {
      * @throws ConfigurationException naming everything that is wrong
      */
     public PolicyConfiguration toPolicyConfiguration(Map<String, String> environment) {
-        ConfigurationReader reader = new ConfigurationReader(root, folder, environment);
+        ConfigurationReader reader = new ConfigurationReader(root, folder, environment, path -> false);
         Values values = reader.read();
         List<Violation> violations = reader.violations().stream()
                 .filter(violation ->
@@ -197,7 +203,7 @@ public final class ConfigurationDocument {
 
     /** What loading this document logs as warnings. */
     public List<String> warnings(Map<String, String> environment) {
-        ConfigurationReader reader = new ConfigurationReader(root, folder, environment);
+        ConfigurationReader reader = new ConfigurationReader(root, folder, environment, NeededSecrets.ALL);
         return warnings(reader, reader.read());
     }
 

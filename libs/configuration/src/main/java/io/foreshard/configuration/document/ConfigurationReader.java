@@ -1,6 +1,7 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.Violation;
 import java.io.IOException;
@@ -30,13 +31,15 @@ final class ConfigurationReader {
 
     private final Map<String, Object> root;
     private final Path folder;
+    private final NeededSecrets needed;
     private final Map<String, String> environment;
     private final List<Violation> violations = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<String> retired = new ArrayList<>();
     private final Map<List<String>, Object> values = new LinkedHashMap<>();
 
-    ConfigurationReader(Map<String, Object> root, Path folder, Map<String, String> environment) {
+    ConfigurationReader(Map<String, Object> root, Path folder, Map<String, String> environment, NeededSecrets needed) {
+        this.needed = needed;
         this.root = root;
         this.folder = folder;
         this.environment = new HashMap<>();
@@ -203,6 +206,10 @@ final class ConfigurationReader {
     }
 
     private void readSecretFile(List<String> path, Path file, String option) {
+        if (!needed.includes(path)) {
+            values.put(path, Secret.deferred(file));
+            return;
+        }
         try {
             Secret secret = Secret.inFile(file);
             if (secret.value().isEmpty()) {

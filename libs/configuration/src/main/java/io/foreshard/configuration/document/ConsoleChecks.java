@@ -45,6 +45,9 @@ final class ConsoleChecks {
         if (token.isEmpty()) {
             return Optional.of(new Violation(path, "", "a token", "Set it or " + path + "File."));
         }
+        if (token.get().isDeferred()) {
+            return Optional.empty();
+        }
         String hidden = token.get().toString();
         if (!ConsoleConfiguration.isToken(token.get().value())) {
             String expected = "at least " + ConsoleConfiguration.MIN_TOKEN_LENGTH + " visible ASCII characters";

@@ -6,7 +6,6 @@ import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.LookUpColumn;
 import io.foreshard.configuration.PartitionConfiguration;
-import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.configuration.Violation;
 import io.foreshard.core.PartitionId;
@@ -246,11 +245,11 @@ final class CrossChecks {
         }
         Set<String> properties = values.names("kafka", "properties");
         for (String name : properties) {
-            values.<Secret>find("kafka", "properties", name)
+            values.readSecret("kafka", "properties", name)
                     .flatMap(value -> KafkaProperties.check(name, value))
                     .ifPresent(violations::add);
         }
-        values.<Secret>find("kafka", "schemaRegistry")
+        values.readSecret("kafka", "schemaRegistry")
                 .flatMap(KafkaProperties::checkRegistry)
                 .ifPresent(violations::add);
         checkKafkaLogin(!Collections.disjoint(properties, KafkaProperties.LOGIN));
@@ -280,7 +279,7 @@ final class CrossChecks {
             if (!isGiven("sidecar", "users", name, "password")) {
                 add(path, "", "a password", "Set it or " + path + "File.");
             }
-            boolean isOpen = values.<Secret>find("sidecar", "users", name, "password")
+            boolean isOpen = values.readSecret("sidecar", "users", name, "password")
                     .filter(password -> password.value().isEmpty())
                     .isPresent();
             if (isOpen

@@ -29,7 +29,7 @@ final class DoubtfulValues {
     }
 
     private static void checkPassword(Values values, String user, List<String> warnings) {
-        Optional<Secret> password = values.find("sidecar", "users", user, "password");
+        Optional<Secret> password = values.readSecret("sidecar", "users", user, "password");
         if (password.isPresent() && password.get().value().isEmpty()) {
             warnings.add("sidecar.users." + user + ".password is empty, so ANY CLIENT CAN LOG IN as " + user
                     + ". Set a password.");

@@ -1,5 +1,6 @@
 package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.Secret;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,11 @@ record Values(Map<List<String>, Object> byPath) {
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     <T> Optional<T> find(String... path) {
         return Optional.ofNullable((T) byPath.get(List.of(path)));
+    }
+
+    /** A secret whose value can be checked; empty if it is not given, or if this process has not read its file. */
+    Optional<Secret> readSecret(String... path) {
+        return this.<Secret>find(path).filter(secret -> !secret.isDeferred());
     }
 
     /** The names used under a section, sorted. */

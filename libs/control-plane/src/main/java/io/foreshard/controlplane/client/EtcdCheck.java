@@ -3,6 +3,7 @@ package io.foreshard.controlplane.client;
 import io.etcd.jetcd.maintenance.AlarmMember;
 import io.etcd.jetcd.maintenance.AlarmResponse;
 import io.etcd.jetcd.maintenance.AlarmType;
+import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.grpc.Status;
@@ -63,11 +64,7 @@ public final class EtcdCheck {
         }
         for (URI endpoint : client.options().endpoints()) {
             try {
-                var status = client.call(
-                        "ask " + endpoint + " for its status",
-                        false,
-                        etcd -> etcd.getMaintenanceClient().statusMember(endpoint.toString()));
-                long bytes = client.await(status).getDbSize();
+                long bytes = status(endpoint).getDbSize();
                 if (bytes > LARGE_BYTES) {
                     found.add("the database of " + endpoint + " has " + (bytes >> 20)
                             + " MiB, and etcd takes no writes at its quota (2048 MiB by default): defragment it, or"
@@ -81,6 +78,27 @@ public final class EtcdCheck {
             }
         }
         return found;
+    }
+
+    /** Names the members whose version has known faults, or could not be read. */
+    public List<String> versionWarnings() {
+        List<String> found = new ArrayList<>();
+        for (URI endpoint : client.options().endpoints()) {
+            try {
+                EtcdVersions.warning(status(endpoint).getVersion())
+                        .ifPresent(warning -> found.add("member " + endpoint + " " + warning));
+            } catch (ControlPlaneException e) {
+                found.add("the version of " + endpoint + " could not be checked: " + e.getMessage());
+            }
+        }
+        return found;
+    }
+
+    private StatusResponse status(URI endpoint) {
+        return client.await(client.call(
+                "ask " + endpoint + " for its status",
+                false,
+                etcd -> etcd.getMaintenanceClient().statusMember(endpoint.toString())));
     }
 
     private boolean keepsAllHistory() {
