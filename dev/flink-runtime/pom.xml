@@ -21,6 +21,7 @@
   <dependencies>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-streaming-java</artifactId></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-clients</artifactId></dependency>
+    <dependency><groupId>org.apache.flink</groupId><artifactId>flink-container</artifactId></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-connector-base</artifactId></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-runtime-web</artifactId></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-statebackend-rocksdb</artifactId></dependency>

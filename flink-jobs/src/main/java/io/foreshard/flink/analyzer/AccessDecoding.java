@@ -1,7 +1,6 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.configuration.AccessLogConfiguration;
-import io.foreshard.configuration.Secret;
 import io.foreshard.core.Region;
 import io.foreshard.flink.topics.RecordDecoding;
 import io.foreshard.logs.AccessRecords;
@@ -11,6 +10,7 @@ import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
 import java.time.InstantSource;
+import org.apache.flink.util.function.SerializableSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 record AccessDecoding(
         AnalyzerSettings settings,
         AccessLogConfiguration mapping,
-        @Nullable Secret registryOrNull) implements RecordDecoding<AccessEvent> {
+        @Nullable SerializableSupplier<String> registryOrNull)
+        implements RecordDecoding<AccessEvent> {
 
     @Override
     public Decoder<AccessEvent> open(SchemaSource schemas) {
         AccessEventDecoder own = new AccessEventDecoder(
-                schemas, registryOrNull == null ? null : new SchemaRegistry(registryOrNull.value()));
+                schemas, registryOrNull == null ? null : new SchemaRegistry(registryOrNull.get()));
         AccessRecords records = new AccessRecords(mapping, settings.topology().regions(), own);
         AccessValidation validation = new AccessValidation(settings, InstantSource.system());
         return (topic, value, out) -> records.read(topic, value, new Validated(validation, out));

@@ -3,8 +3,10 @@ package io.foreshard.flink.analyzer;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.Secret;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.submission.JobRefusedException;
+import io.foreshard.flink.topics.JobSecrets;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
@@ -44,10 +46,10 @@ public final class AnalyzerGraph {
                         .checkedBy(new ParametersCheck(settings.topology().regions())));
         write(
                 analyze(
-                        wiring.read(accessLogs(wiring.configuration())),
+                        wiring.read(accessLogs(wiring.configuration(), wiring.secrets())),
                         map,
                         parameters,
-                        Queries.read(wiring),
+                        wiring,
                         settings),
                 wiring);
     }
@@ -57,8 +59,9 @@ public final class AnalyzerGraph {
             SingleOutputStreamOperator<Received<AccessEvent>> received,
             SingleOutputStreamOperator<Received<ShardMapChange>> map,
             SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters,
-            SingleOutputStreamOperator<CustomerQuery> queries,
+            JobWiring wiring,
             AnalyzerSettings settings) {
+        SingleOutputStreamOperator<CustomerQuery> queries = Queries.read(wiring);
         SingleOutputStreamOperator<Signal> accesses = received.process(new AccessCounting(settings.windowSize()))
                 .returns(SignalCodec.TYPE)
                 .name("accesses")
@@ -75,14 +78,14 @@ public final class AnalyzerGraph {
                 .connect(ticks)
                 .process(new RegionWatch(settings))
                 .name("region watch")
-                .setParallelism(1)
                 .uid("region-watch");
-        DataStream<CustomerReport> reports = scores.getSideOutput(Queries.REPORTS)
+        wiring.runOnce(anomalies);
+        SingleOutputStreamOperator<CustomerReport> reports = scores.getSideOutput(Queries.REPORTS)
                 .connect(received.getSideOutput(LogCounts.OUTPUT))
                 .process(new LogWatch(settings.topology().regions(), Clock.systemUTC()))
                 .name("log watch")
-                .setParallelism(1)
                 .uid("log-watch");
+        wiring.runOnce(reports);
         return new AnalyzerStreams(
                 scores,
                 scores.getSideOutput(ItemAnalysis.RUNS),
@@ -102,12 +105,16 @@ public final class AnalyzerGraph {
 
     /** Describes how the job reads the topic of accesses. */
     public static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration) {
+        return accessLogs(configuration, JobSecrets.IN_GRAPH);
+    }
+
+    private static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration, JobSecrets secrets) {
+        Secret registry = configuration.kafka().schemaRegistryOrNull();
         AnalyzerSettings settings = AnalyzerSettings.of(configuration);
         AccessLogConfiguration mapping = mapping(configuration);
         return RecordSource.of(AccessEvent.class, Topic.ACCESS_LOGS)
                 .alongWith(mapping.allTopics())
-                .decodedBy(new AccessDecoding(
-                        settings, mapping, configuration.kafka().schemaRegistryOrNull()))
+                .decodedBy(new AccessDecoding(settings, mapping, registry == null ? null : secrets.registry(registry)))
                 .timedBy(
                         AccessEvent::getTimestamp,
                         settings.analyzer().lateness(),

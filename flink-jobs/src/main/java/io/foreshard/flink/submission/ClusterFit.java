@@ -9,6 +9,7 @@ import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.DeploymentOptions;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,21 @@ final class ClusterFit {
         return given.getOptional(CoreOptions.DEFAULT_PARALLELISM).filter(number -> number > 1);
     }
 
+    /** Whether {@code main} runs in the job manager of an application. A jar that is submitted by REST runs there too, but its caller waits for an answer. */
+    static boolean isApplication(ReadableConfig given) {
+        return "embedded".equals(given.get(DeploymentOptions.TARGET))
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.noneMatch(frame -> frame.getClassName().endsWith(".DetachedApplicationRunner")));
+    }
+
+    /** Whether the cluster lets a program set this option. */
+    static boolean maySet(ReadableConfig given, String key) {
+        return given.get(DeploymentOptions.PROGRAM_CONFIG_ENABLED)
+                || given.get(DeploymentOptions.PROGRAM_CONFIG_WILDCARDS).stream()
+                        .anyMatch(allowed -> (key + ".").startsWith(allowed + "."));
+    }
+
     /** One sentence for each thing that works for a while only, or not everywhere. */
     static List<String> warnings(ReadableConfig given) {
         List<String> warnings = new ArrayList<>();
@@ -35,6 +51,10 @@ final class ClusterFit {
             warnings.add(
                     "execution.checkpointing.dir is not set here; without it checkpoints fail, and the job restarts"
                             + " again and again, as soon as it knows some 15,000 items");
+        }
+        if (given.getOptional(CheckpointingOptions.CHECKPOINTING_INTERVAL).isEmpty()) {
+            warnings.add(
+                    "the job takes NO CHECKPOINTS, because the cluster forbids settings in code: set execution.checkpointing.interval there");
         }
         foreignLibraries()
                 .forEach(

@@ -1,13 +1,15 @@
 package io.foreshard.flink.submission;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
-import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.flink.topics.LocalSecrets;
 import io.foreshard.schemas.codec.Topic;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,8 +17,21 @@ import picocli.CommandLine.Option;
 @Command(mixinStandardHelpOptions = true, sortOptions = false)
 final class JobArguments {
 
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "foreshard.yaml")
-    Path config = Path.of("foreshard.yaml");
+    private static final Pattern CONFIG_ARGUMENT = Pattern.compile(" --config[ =](\\S+)");
+
+    @Option(
+            names = {"--config", "--foreshard-config"},
+            paramLabel = "FILE",
+            description = "foreshard.yaml; default: the variable FORESHARD_CONFIG.")
+    @Nullable
+    Path config;
+
+    @Option(
+            names = "--local-secrets",
+            description =
+                    "Keep Kafka's secrets out of the job graph. Job managers and task managers then read them from"
+                            + " the configuration, which they need at the same path.")
+    boolean localSecrets;
 
     @Option(
             names = "--set",
@@ -49,9 +64,23 @@ final class JobArguments {
         }
     }
 
-    ForeshardConfiguration load() {
-        ConfigurationDocument document = ConfigurationDocument.read(config);
-        settings.forEach(document::override);
-        return document.toConfiguration(System.getenv());
+    LocalSecrets source() {
+        return new LocalSecrets(file().toAbsolutePath().toString(), settings);
+    }
+
+    private Path file() {
+        if (config != null) {
+            return config;
+        }
+        // Flink's standalone-job takes --config for an abbreviation of its own --configDir, and does not pass it on.
+        return CONFIG_ARGUMENT
+                .matcher(System.getProperty("sun.java.command", ""))
+                .results()
+                .map(argument -> argument.group(1))
+                .findFirst()
+                .or(() -> Optional.ofNullable(System.getenv("FORESHARD_CONFIG")).filter(name -> !name.isEmpty()))
+                .map(Path::of)
+                .orElseThrow(() -> new JobRefusedException(
+                        "no configuration: give --config FILE, or set the variable FORESHARD_CONFIG"));
     }
 }

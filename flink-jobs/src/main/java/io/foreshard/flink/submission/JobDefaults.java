@@ -1,9 +1,12 @@
 package io.foreshard.flink.submission;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.CoreOptions;
 import org.apache.flink.configuration.ExternalizedCheckpointRetention;
 import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.configuration.ReadableConfig;
@@ -11,9 +14,13 @@ import org.apache.flink.configuration.RestartStrategyOptions;
 import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.state.rocksdb.RocksDBConfigurableOptions;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Defaults of both jobs where the cluster or the submission sets nothing: checkpoints, restarts, types, time. */
 final class JobDefaults {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JobDefaults.class);
 
     /** Clock time; short, since a compressed replay passes minutes of event time in it. */
     private static final Duration WATERMARK_INTERVAL = Duration.ofMillis(50);
@@ -46,8 +53,24 @@ final class JobDefaults {
         // Whatever the cluster sets: what collects a batch of a source has to run in its task, where no barrier
         // overtakes records.
         settings.defaults.set(PipelineOptions.OPERATOR_CHAINING, true);
-        environment.configure(settings.defaults);
-        environment.setParallelism(parallelism);
+        settings.defaults.set(CoreOptions.DEFAULT_PARALLELISM, parallelism);
+        environment.configure(settings.permitted());
+        if (!environment.getConfiguration().get(PipelineOptions.OPERATOR_CHAINING)) {
+            throw new JobRefusedException("the job would lose accesses without chaining: set "
+                    + PipelineOptions.OPERATOR_CHAINING.key() + " to true in the cluster");
+        }
+    }
+
+    /** A cluster may forbid settings in code, and would refuse the whole job for one of them. */
+    private Configuration permitted() {
+        Configuration permitted = new Configuration(defaults);
+        Map<String, String> forbidden = new TreeMap<>(defaults.toMap());
+        forbidden.keySet().removeIf(key -> ClusterFit.maySet(given, key));
+        forbidden.keySet().forEach(permitted::removeKey);
+        if (!forbidden.isEmpty()) {
+            LOG.warn("the cluster forbids settings in code; consider setting these there: {}", forbidden);
+        }
+        return permitted;
     }
 
     private void checkpoints(Duration interval) {

@@ -3,17 +3,27 @@ package io.foreshard.flink.submission;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.Secret;
+import io.foreshard.flink.topics.JobSecrets;
 import io.foreshard.flink.topics.JobWiring;
+import io.foreshard.flink.topics.LocalSecrets;
+import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.VersionProvider;
 import io.foreshard.schemas.codec.SchemaPublisher;
+import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.TopicChecks;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -24,7 +34,9 @@ import picocli.CommandLine.ParameterException;
  */
 public final class JobSubmission {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JobSubmission.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Backoff PAUSES = Backoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(15));
 
     private JobSubmission() {}
 
@@ -55,20 +67,73 @@ public final class JobSubmission {
     }
 
     private static void submit(JobDescription job, JobArguments given, CommandLine commandLine) throws Exception {
-        ForeshardConfiguration configuration = given.load();
-        StreamExecutionEnvironment environment =
-                StreamExecutionEnvironment.getExecutionEnvironment(new Configuration());
+        StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment();
         if (given.plan) {
-            assemble(job, configuration, given.delivery, environment);
+            assemble(job, given.source().load(), given.delivery, environment);
             commandLine.getOut().println(environment.getExecutionPlan());
             return;
         }
-        ClusterFit.warnings(environment.getConfiguration())
-                .forEach(warning -> commandLine.getErr().println("WARNING " + warning));
+        JobWiring wiring = ClusterFit.isApplication(environment.getConfiguration())
+                ? prepareUntilDone(job, given)
+                : prepare(job, given);
+        warnings(wiring, given).forEach(warning -> commandLine.getErr().println("WARNING " + warning));
+        commandLine
+                .getErr()
+                .println(
+                        job.name() + " gets parallelism " + wiring.environment().getParallelism());
+        wiring.environment().execute(job.name());
+    }
+
+    /**
+     * An application's job manager runs {@code main} again after each failover. If that fails, Flink ends the application and forgets its checkpoints. So
+     * every obstacle is waited out, also one that an operator has to remove.
+     */
+    private static JobWiring prepareUntilDone(JobDescription job, JobArguments given) throws InterruptedException {
+        for (long attempts = 1; ; attempts++) {
+            try {
+                return prepare(job, given);
+            } catch (KafkaException
+                    | SchemaUnavailableException
+                    | ConfigurationException
+                    | JobRefusedException
+                    | UncheckedIOException e) {
+                LOG.warn(
+                        "{} cannot start yet, and keeps trying: {}{}",
+                        job.name(),
+                        e.getMessage(),
+                        e.getCause() == null ? "" : " (" + e.getCause() + ")");
+            }
+            Thread.sleep(PAUSES.after(attempts).toMillis());
+        }
+    }
+
+    private static JobWiring prepare(JobDescription job, JobArguments given) {
+        ForeshardConfiguration configuration = given.source().load();
+        JobSecrets secrets = given.localSecrets ? given.source() : JobSecrets.IN_GRAPH;
         given.takePartitions(configuration.kafka(), prepareTopics(configuration));
-        assemble(job, given.load(), given.delivery, environment);
-        commandLine.getErr().println(job.name() + " gets parallelism " + environment.getParallelism());
-        environment.execute(job.name());
+        return assemble(
+                job,
+                given.source().load(),
+                given.delivery,
+                StreamExecutionEnvironment.getExecutionEnvironment(),
+                secrets);
+    }
+
+    private static List<String> warnings(JobWiring wiring, JobArguments given) {
+        List<String> warnings =
+                new ArrayList<>(ClusterFit.warnings(wiring.environment().getConfiguration()));
+        List<String> secrets =
+                new ArrayList<>(LocalSecrets.secretNames(JobWiring.clientProperties(wiring.configuration())));
+        Secret registry = wiring.configuration().kafka().schemaRegistryOrNull();
+        if (registry != null && registry.value().contains("@")) {
+            secrets.add("kafka.schemaRegistry");
+        }
+        if (!given.localSecrets && !secrets.isEmpty()) {
+            warnings.add(
+                    "Flink stores the job graph with " + secrets
+                            + " in clear text; put the configuration and its files on all machines of Flink, and add --local-secrets");
+        }
+        return warnings;
     }
 
     /** Announces the schemas. @return how many partitions each topic has */
@@ -88,6 +153,15 @@ public final class JobSubmission {
             ForeshardConfiguration configuration,
             DeliveryGuarantee delivery,
             StreamExecutionEnvironment environment) {
+        return assemble(job, configuration, delivery, environment, JobSecrets.IN_GRAPH);
+    }
+
+    private static JobWiring assemble(
+            JobDescription job,
+            ForeshardConfiguration configuration,
+            DeliveryGuarantee delivery,
+            StreamExecutionEnvironment environment,
+            JobSecrets secrets) {
         Duration checkpointInterval = job.checkpointInterval().apply(configuration);
         if (delivery == DeliveryGuarantee.EXACTLY_ONCE) {
             requireCommitInTime(checkpointInterval);
@@ -95,7 +169,7 @@ public final class JobSubmission {
         int parallelism = ClusterFit.submittedParallelism(environment.getConfiguration())
                 .orElseGet(() -> job.parallelism().apply(configuration));
         JobDefaults.apply(environment, parallelism, checkpointInterval);
-        JobWiring wiring = new JobWiring(environment, configuration, job.id(), delivery);
+        JobWiring wiring = new JobWiring(environment, configuration, job.id(), delivery, secrets);
         job.graph().accept(wiring);
         wiring.finish();
         return wiring;

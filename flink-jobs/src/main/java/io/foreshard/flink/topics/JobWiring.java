@@ -21,6 +21,7 @@ import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Source;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
@@ -56,6 +57,7 @@ public final class JobWiring {
     private final ForeshardConfiguration configuration;
     private final String job;
     private final DeliveryGuarantee delivery;
+    private final JobSecrets secrets;
     private final Map<String, String> client;
     private final List<DataStream<DeadLetter>> deadLetters = new ArrayList<>();
 
@@ -67,12 +69,14 @@ public final class JobWiring {
             StreamExecutionEnvironment environment,
             ForeshardConfiguration configuration,
             String job,
-            DeliveryGuarantee delivery) {
+            DeliveryGuarantee delivery,
+            JobSecrets secrets) {
         this.environment = environment;
         this.configuration = configuration;
         this.job = job;
         this.delivery = delivery;
-        this.client = clientProperties(configuration);
+        this.secrets = secrets;
+        this.client = secrets.forGraph(clientProperties(configuration));
     }
 
     public StreamExecutionEnvironment environment() {
@@ -81,6 +85,24 @@ public final class JobWiring {
 
     public ForeshardConfiguration configuration() {
         return configuration;
+    }
+
+    public JobSecrets secrets() {
+        return secrets;
+    }
+
+    /**
+     * Runs an operator in one instance. Reactive scaling ignores the parallelism, and only keeps to the maximum. Flink's other schedulers would refuse a
+     * savepoint that was taken with another maximum, so it is not set for them.
+     */
+    public void runOnce(SingleOutputStreamOperator<?> operator) {
+        operator.setParallelism(1);
+        String mode = environment
+                .getConfiguration()
+                .get(ConfigOptions.key("scheduler-mode").stringType().defaultValue(""));
+        if (mode.equalsIgnoreCase("reactive")) {
+            operator.setMaxParallelism(1);
+        }
     }
 
     /** The good records of a topic; the others go to the dead letters. */

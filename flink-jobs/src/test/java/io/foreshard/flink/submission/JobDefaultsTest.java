@@ -5,7 +5,9 @@ import static org.apache.flink.state.rocksdb.RocksDBConfigurableOptions.COMPRESS
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -27,6 +29,20 @@ class JobDefaultsTest {
     void theClustersOwnChoiceComesFirst() {
         ReadableConfig job = appliedTo(new Configuration().set(COMPACTION_STYLE, CompactionStyle.LEVEL));
         assertEquals(CompactionStyle.LEVEL, job.get(COMPACTION_STYLE));
+    }
+
+    @Test
+    void aClusterThatForbidsSettingsGetsOnlyThoseThatItAllows() {
+        Map<String, String> cluster = Map.of(
+                "execution.program-config.enabled",
+                "false",
+                "execution.program-config.wildcards",
+                "pipeline.object-reuse");
+        Map<String, String> added =
+                new HashMap<>(appliedTo(Configuration.fromMap(cluster)).toMap());
+        added.keySet().removeAll(cluster.keySet());
+
+        assertEquals(Map.of("pipeline.object-reuse", "true"), added);
     }
 
     private static ReadableConfig appliedTo(Configuration cluster) {

@@ -34,7 +34,8 @@ class JobSubmissionTest {
 
     @Test
     void wrongArgumentsAndConfigurationsAreNamed() throws Exception {
-        assertTrue(refused("--konfig", "x").contains("--config"));
+        assertTrue(refused("--konfig", "x").contains("--konfig"));
+        assertTrue(refused("--plan").contains("--config"));
         assertTrue(
                 refused("--config", folder.resolve("missing.yaml").toString()).contains("missing.yaml"));
         Path file = folder.resolve("foreshard.yaml");

@@ -1,0 +1,116 @@
+package io.foreshard.flink.topics;
+
+import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededSecrets;
+import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.document.ConfigurationDocument;
+import java.io.Serializable;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.flink.util.function.SerializableSupplier;
+import org.apache.kafka.common.config.ConfigData;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.provider.ConfigProvider;
+
+/**
+ * Leaves only references to Kafka's secrets in the job graph. Each process of Flink resolves them from its own configuration whenever it creates a client, so
+ * a password that was replaced reaches a running job at its next restart. Immutable.
+ *
+ * @param file the absolute path of {@code foreshard.yaml}, which is the same on all machines
+ * @param settings the options from the job's arguments
+ */
+public record LocalSecrets(String file, Map<String, String> settings) implements JobSecrets, Serializable {
+
+    private static final String PROVIDERS = "config.providers";
+    private static final String PROVIDER = "foreshard";
+    private static final String FILE = "file";
+    private static final String SETTING = "set.";
+
+    /** Login modules bring properties that Kafka does not declare, so secrets are recognized by their names. */
+    private static final Pattern SECRET =
+            Pattern.compile("(?i)password|passphrase|secret|jaas|credential|user\\.info|(token|key)$");
+
+    public LocalSecrets {
+        settings = Map.copyOf(settings);
+    }
+
+    /** Reads the configuration of this machine. */
+    public ForeshardConfiguration load() {
+        ConfigurationDocument document = ConfigurationDocument.read(Path.of(file));
+        settings.forEach(document::override);
+        return document.toConfiguration(System.getenv(), NeededSecrets.JOB);
+    }
+
+    /** Returns the properties that hold a secret. Those that refer to a provider of the user, or configure one, do not count. */
+    public static List<String> secretNames(Map<String, String> client) {
+        return client.entrySet().stream()
+                .filter(property -> !property.getKey().startsWith(PROVIDERS)
+                        && SECRET.matcher(property.getKey()).find())
+                .filter(property ->
+                        !client.containsKey(PROVIDERS) || !property.getValue().contains("${"))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    @Override
+    public Map<String, String> forGraph(Map<String, String> client) {
+        Map<String, String> references = new HashMap<>(client);
+        secretNames(client).forEach(name -> references.put(name, "${" + PROVIDER + ":" + name + "}"));
+        references.merge(PROVIDERS, PROVIDER, (others, own) -> others + "," + own);
+        String prefix = PROVIDERS + "." + PROVIDER;
+        references.put(prefix + ".class", Provider.class.getName());
+        references.put(prefix + ".param." + FILE, file);
+        settings.forEach((option, value) -> references.put(prefix + ".param." + SETTING + option, value));
+        return references;
+    }
+
+    @Override
+    public SerializableSupplier<String> registry(Secret url) {
+        return () -> Objects.requireNonNull(
+                        load().kafka().schemaRegistryOrNull(), file + " has no kafka.schemaRegistry on this machine")
+                .value();
+    }
+
+    /** Resolves the references. Stored job graphs contain the name of this class. */
+    public static final class Provider implements ConfigProvider {
+
+        private LocalSecrets source = new LocalSecrets("", Map.of());
+
+        @Override
+        public void configure(Map<String, ?> parameters) {
+            Map<String, String> settings = new HashMap<>();
+            parameters.forEach((name, value) -> {
+                if (name.startsWith(SETTING)) {
+                    settings.put(name.substring(SETTING.length()), value.toString());
+                }
+            });
+            source = new LocalSecrets(String.valueOf(parameters.get(FILE)), settings);
+        }
+
+        @Override
+        public ConfigData get(String path) {
+            ForeshardConfiguration configuration = source.load();
+            return new ConfigData(configuration
+                    .kafka()
+                    .clientProperties(configuration.controlPlaneRegions().get(0)));
+        }
+
+        @Override
+        public ConfigData get(String path, Set<String> names) {
+            ConfigData all = get(path);
+            if (!all.data().keySet().containsAll(names)) {
+                throw new ConfigException(source.file() + " does not give all of " + names + " on this machine");
+            }
+            return all;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
