@@ -19,13 +19,16 @@ x-redis: &redis
   healthcheck: {test: ["CMD", "redis-cli", "ping"], interval: 2s, timeout: 2s, retries: 60}
   restart: unless-stopped
 
-# One service builds each of our two images, because parallel builds of one tag collide. They are never pulled: the names belong to
+# One service builds each of our three images, because parallel builds of one tag collide. They are never pulled: the names belong to
 # somebody else on Docker Hub, or may one day.
 x-foreshard: &foreshard
   image: foreshard/services
   pull_policy: never
   volumes: ["./docker/foreshard.yaml:/etc/foreshard/foreshard.yaml:ro"]
   depends_on: {init: {condition: service_completed_successfully}}
+  environment: {FORESHARD_CONFIG: /etc/foreshard/foreshard.yaml}
+  mem_limit: 1g
+  stop_grace_period: 20s
   restart: unless-stopped
 
 x-executor: &executor
@@ -35,6 +38,14 @@ x-executor: &executor
 x-sidecar: &sidecar
   <<: *foreshard
   healthcheck: {test: ["CMD", "healthy", "127.0.0.1", "9400", "/health"], interval: 3s, timeout: 5s, retries: 40}
+
+x-shop: &shop
+  image: foreshard/shop
+  pull_policy: never
+  healthcheck: {test: ["CMD", "curl", "--silent", "http://127.0.0.1:8080/"], interval: 3s, timeout: 5s, retries: 60}
+  restart: unless-stopped
+
+x-shop-environment: &shop-environment {SERVER_ADDRESS: 0.0.0.0, SHOP_PASSWORD: shop}
 
 x-flink: &flink
   image: foreshard/flink
@@ -92,9 +103,9 @@ services:
     healthcheck: {test: ["CMD", "etcdctl", "endpoint", "health"], interval: 2s, timeout: 5s, retries: 60}
     restart: unless-stopped
 
-  postgres-us-east: {<<: *postgres, volumes: ["postgres-us-east:/var/lib/postgresql"]}
-  postgres-eu-west: {<<: *postgres, volumes: ["postgres-eu-west:/var/lib/postgresql"]}
-  postgres-ap-northeast: {<<: *postgres, volumes: ["postgres-ap-northeast:/var/lib/postgresql"]}
+  postgres-us-east: {<<: *postgres, volumes: ["postgres-us-east:/var/lib/postgresql"], ports: ["127.0.0.1:5441:5432"]}
+  postgres-eu-west: {<<: *postgres, volumes: ["postgres-eu-west:/var/lib/postgresql"], ports: ["127.0.0.1:5442:5432"]}
+  postgres-ap-northeast: {<<: *postgres, volumes: ["postgres-ap-northeast:/var/lib/postgresql"], ports: ["127.0.0.1:5443:5432"]}
 
   redis-us-east: {<<: *redis}
   redis-eu-west: {<<: *redis}
@@ -158,8 +169,45 @@ services:
       taskmanager: {condition: service_healthy}
       init: {condition: service_completed_successfully}
 
+  # The example shop: its tables, their adoption, an instance in each region, and customers who travel.
+  shop-tables:
+    <<: *shop
+    build: {context: ., dockerfile: docker/shop.Dockerfile}
+    restart: "no"
+    command: ["shop-tables", "/opt/shop/schema.sql", "postgresql://postgres-us-east", "postgresql://postgres-eu-west", "postgresql://postgres-ap-northeast"]
+    environment: {PGUSER: foreshard, PGPASSWORD: foreshard}
+    depends_on: {init: {condition: service_completed_successfully}}
+  shop-set-up:
+    <<: *foreshard
+    restart: "no"
+    command: ["foreshard", "tables", "set-up", "shop", "--partition", "us-east-1", "--config", "/etc/foreshard/foreshard.yaml"]
+    depends_on: {init: {condition: service_completed_successfully}, shop-tables: {condition: service_completed_successfully}}
+  shop-us-east:
+    <<: *shop
+    environment: {<<: *shop-environment, SHOP_SIDECAR: "redis://sidecar-us-east:6400"}
+    ports: ["127.0.0.1:8001:8080"]
+    depends_on: {shop-set-up: {condition: service_completed_successfully}, sidecar-us-east: {condition: service_healthy}}
+  shop-eu-west:
+    <<: *shop
+    environment: {<<: *shop-environment, SHOP_SIDECAR: "redis://sidecar-eu-west:6400"}
+    ports: ["127.0.0.1:8002:8080"]
+    depends_on: {shop-set-up: {condition: service_completed_successfully}, sidecar-eu-west: {condition: service_healthy}}
+  shop-ap-northeast:
+    <<: *shop
+    environment: {<<: *shop-environment, SHOP_SIDECAR: "redis://sidecar-ap-northeast:6400"}
+    ports: ["127.0.0.1:8003:8080"]
+    depends_on: {shop-set-up: {condition: service_completed_successfully}, sidecar-ap-northeast: {condition: service_healthy}}
+  traffic:
+    <<: *shop
+    command: ["shop-traffic", "http://shop-us-east:8080", "http://shop-eu-west:8080", "http://shop-ap-northeast:8080"]
+    healthcheck: {test: ["CMD", "curl", "--silent", "http://shop-us-east:8080/"], interval: 10s, timeout: 5s, retries: 6}
+    depends_on:
+      shop-us-east: {condition: service_healthy}
+      shop-eu-west: {condition: service_healthy}
+      shop-ap-northeast: {condition: service_healthy}
+
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.5
     volumes:
       - ./docker/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./distribution/src/main/monitoring/alerts.yml:/etc/prometheus/alerts.yml:ro
@@ -168,7 +216,7 @@ services:
     restart: unless-stopped
   # Everybody may look at the dashboard, and nobody can log in to change it.
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.2.6
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"

@@ -13,7 +13,8 @@ RUN useradd --system --uid 10001 foreshard
 COPY --from=build /src/target/dist/foreshard /opt/foreshard
 COPY docker/healthy /usr/local/bin/
 COPY docker/entrypoint /opt/foreshard/lib/
-USER foreshard
+# Kubernetes can only verify of a number that it is not root.
+USER 10001
 ENV PATH="/opt/foreshard/bin:$PATH"
 ENTRYPOINT ["/opt/foreshard/lib/entrypoint"]
 CMD ["foreshard", "--help"]

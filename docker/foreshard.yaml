@@ -13,6 +13,11 @@ partitions:
   eu-west-1: {region: eu-west, kind: postgres, host: postgres-eu-west, port: 5432, user: foreshard, password: foreshard}
   ap-northeast-1: {region: ap-northeast, kind: postgres, host: postgres-ap-northeast, port: 5432, user: foreshard, password: foreshard}
 
+tables:
+  shop:
+    key: customer_id
+    tables: [customers(id), orders, {table: order_lines, through: orders}]
+
 caches:
   us-east: {host: redis-us-east, port: 6379}
   eu-west: {host: redis-eu-west, port: 6379}

@@ -1,24 +1,19 @@
-# Finds a JDK that can build and run the project: 17, else 21. To be sourced after common.sh.
+# Finds a JDK that can build and run the project: that of JAVA_HOME, else 17, else 21, else a later one. To be sourced after common.sh.
 # shellcheck shell=bash
 
-# A script sets this if it starts no server. Any later JDK will do then, and nothing else is installed.
+# A script sets this if it starts no server. Nothing else is installed then.
+# shellcheck disable=SC2034
 needs_only_java=no
+
+max_java=999
 
 # Prints the home of the JDK; fails if there is none.
 find_java() {
     local version home
-    for version in 17 21; do
-        for home in "${JAVA_HOME:-}" /usr/lib/jvm/java-"$version"-openjdk-* /usr/lib/jvm/*"$version"* "$(java_on_path)"; do
-            if [ -n "$home" ] && [ -x "$home/bin/javac" ] && [ "$(java_version "$home")" = "$version" ]; then
-                printf '%s\n' "$home"
-                return 0
-            fi
-        done
-    done
-    [ "$needs_only_java" = yes ] || return 1
-    for home in "${JAVA_HOME:-}" "$(java_on_path)"; do
+    for home in "${JAVA_HOME:-}" /usr/lib/jvm/java-17-openjdk-* /usr/lib/jvm/*17* /usr/lib/jvm/*21* "$(java_on_path)"; do
+        [ -n "$home" ] && [ -x "$home/bin/javac" ] || continue
         version=$(java_version "$home") || version=""
-        if [ -n "$home" ] && [ "${version:-0}" -ge 17 ]; then
+        if [ "${version:-0}" -ge 17 ] && [ "$version" -le $max_java ]; then
             printf '%s\n' "$home"
             return 0
         fi
@@ -52,6 +47,6 @@ java_package() {
 
 # Sets JAVA_HOME for this shell and its children.
 use_java() {
-    JAVA_HOME=$(find_java) || fail "no JDK 17 or 21 found; set JAVA_HOME, or on Debian and Ubuntu run: apt-get install openjdk-17-jdk-headless"
+    JAVA_HOME=$(find_java) || fail "no JDK 17 or later found; set JAVA_HOME, or on Debian and Ubuntu run: apt-get install openjdk-17-jdk-headless"
     export JAVA_HOME
 }

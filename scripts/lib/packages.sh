@@ -38,6 +38,8 @@ missing_to_test() {
     has_program shellcheck || echo shellcheck
     has_program pgbouncer || echo pgbouncer
     has_program nginx || echo nginx-light
+    has_program haproxy || echo haproxy
+    has_program systemd-analyze || echo systemd
     has_program kcat || echo kcat
     has_program jq || echo jq
     has_program node || echo nodejs
@@ -45,6 +47,17 @@ missing_to_test() {
     missing_frameworks
     has_program promtool || promtool_package
     has_browser || ! is_debian || echo chromium
+}
+
+# Debian has neither Helm nor Kubernetes' API server. Where micromamba is installed, they come from conda-forge into target/tools. Fails if they are not to be had.
+find_deployment_tools() {
+    local folder=$project/target/tools
+    PATH+=:$folder/bin
+    has_program helm && has_program kube-apiserver && has_program kubectl && has_program actionlint && return
+    has_program micromamba || return
+    say "Installing into $folder: Helm, Kubernetes and actionlint"
+    micromamba create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge kubernetes-helm kubernetes-server kubernetes-client actionlint \
+        || fail "micromamba could not install them"
 }
 
 # Newer releases of Debian and Ubuntu have a package for promtool alone.

@@ -20,6 +20,10 @@
     <fileSet><directory>src/main/conf</directory><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/monitoring</directory><outputDirectory>monitoring</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>../clients/middleware</directory><outputDirectory>middleware</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>src/main/systemd</directory><outputDirectory>systemd</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <!-- In the sources, the chart's alerts are a link -->
+    <fileSet><directory>src/main/helm</directory><outputDirectory>helm</outputDirectory><excludes><exclude>**/alerts.yml</exclude></excludes><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>src/main/monitoring</directory><outputDirectory>helm/foreshard</outputDirectory><includes><include>alerts.yml</include></includes><fileMode>0644</fileMode></fileSet>
     <!-- The alerts link to the runbook -->
     <fileSet><directory>${project.basedir}/../docs</directory><outputDirectory>docs</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/licenses</directory><outputDirectory>licenses</outputDirectory><fileMode>0644</fileMode></fileSet>

@@ -1,5 +1,5 @@
 # An example to begin with: two regions, one PostgreSQL partition in each. docs/configuration.md lists every option.
-# Programs find this file by --config FILE or FORESHARD_CONFIG, the Flink jobs by --config alone.
+# Programs find this file by --config FILE or FORESHARD_CONFIG.
 # Any option can come from the environment, e.g. partitions.eu-west-1.password from FORESHARD_PARTITIONS_EU_WEST_1_PASSWORD.
 regions: [us-east, eu-west]
 

@@ -1,10 +1,11 @@
 # Alerts for Foreshard. docs/operations/metrics.md says how to install them.
-# The names of the scrape jobs of executors and sidecars must begin with "foreshard-". Runbook links start at the root of the archive.
+# Runbook links start at the root of the archive.
 groups:
   - name: foreshard-processes
     rules:
+      # A process is known by what it has reported in the last day, or by the name of its scrape job.
       - alert: ForeshardProcessDown
-        expr: up{job=~"foreshard-.*"} == 0
+        expr: up{job=~"(.*/)?foreshard-.*"} == 0 or (up == 0 and on (job, instance) max_over_time(foreshard_build_info[1d]))
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -18,6 +19,25 @@ groups:
         annotations:
           summary: 'No executor runs, so nothing moves and frozen items stay frozen.'
           runbook_url: docs/runbook.md#a-process-is-down
+
+      # A target that leaves service discovery has no "up" any more.
+      - alert: ForeshardNoSidecar
+        expr: |
+          count by (sidecar_region) (max_over_time(foreshard_sidecar_region[1d])) unless count by (sidecar_region) (foreshard_sidecar_region)
+          or on () (count(max_over_time(foreshard_home_up[1d])) unless count(foreshard_home_up))
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'No sidecar answers in {{ or $labels.sidecar_region "any region" }}.'
+          runbook_url: docs/runbook.md#a-process-is-down
+
+      - alert: ForeshardEtcdUnreachable
+        expr: foreshard_etcd_up == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} has no lease in etcd. Without one, nothing moves and caches are not used.'
+          runbook_url: docs/runbook.md#a-server-is-unavailable
 
   - name: foreshard-sidecars
     rules:

@@ -244,3 +244,42 @@ tests:
             exp_annotations:
               summary: The task recovery of one keeps failing.
               runbook_url: docs/runbook.md#a-server-is-unavailable
+
+  - name: the only sidecar leaves service discovery
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_home_up{job="foreshard-sidecars", instance="a", partition="eu-1"}', values: '1 1 1 stale'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: ForeshardNoSidecar, exp_alerts: []}
+      - eval_time: 25m
+        alertname: ForeshardNoSidecar
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: No sidecar answers in any region., runbook_url: 'docs/runbook.md#a-process-is-down'}
+
+  - name: a region that loses its sidecars is named, and one whose pod is replaced is not
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_sidecar_region{instance="a", sidecar_region="eu-west"}', values: '1 1 1 stale'}
+      - {series: 'foreshard_sidecar_region{instance="b", sidecar_region="us-east"}', values: '1 1 1 stale'}
+      - {series: 'foreshard_sidecar_region{instance="c", sidecar_region="us-east"}', values: '_ _ 1x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ForeshardNoSidecar
+        exp_alerts:
+          - exp_labels: {severity: critical, sidecar_region: eu-west}
+            exp_annotations: {summary: No sidecar answers in eu-west., runbook_url: 'docs/runbook.md#a-process-is-down'}
+
+  - name: a process is reported whatever its job is called, but another program is not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="shop/foreshard-sidecars", instance="a"}', values: '0x30'}
+      - {series: 'up{job="pods", instance="b"}', values: '1 0x30'}
+      - {series: 'foreshard_build_info{job="pods", instance="b"}', values: '1 stale'}
+      - {series: 'up{job="pods", instance="other"}', values: '1 0x30'}
+      - {series: 'foreshard_etcd_up{instance="cut-off"}', values: '1 0x30'}
+      - {series: 'foreshard_etcd_up{instance="well"}', values: '0 1x30'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertstate="firing", alertname=~"ForeshardProcessDown|ForeshardEtcdUnreachable"})
+        eval_time: 25m
+        exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="b"}', value: 1}, {labels: '{instance="cut-off"}', value: 1}]

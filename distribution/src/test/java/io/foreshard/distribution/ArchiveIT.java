@@ -150,7 +150,8 @@ class ArchiveIT {
         assertTrue(check.awaitExit(SOON));
         String output = Files.readString(check.log());
         assertEquals(0, check.exitCode(), output);
-        assertTrue(output.lines().allMatch(line -> line.startsWith("ok ")), output);
+        // Debian has an etcd with known faults.
+        assertTrue(output.lines().allMatch(line -> line.matches("ok .*|WARNING etcd: .* has known faults .*")), output);
     }
 
     @Test

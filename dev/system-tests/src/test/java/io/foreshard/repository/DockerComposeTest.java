@@ -179,7 +179,7 @@ class DockerComposeTest {
 
     @Test
     void eachOfOurImagesIsBuiltByOneServiceAndNeverPulled() {
-        for (String image : List.of("foreshard/services", "foreshard/flink")) {
+        for (String image : List.of("foreshard/services", "foreshard/flink", "foreshard/shop")) {
             assertEquals(
                     1,
                     of(image).stream()
@@ -207,7 +207,7 @@ class DockerComposeTest {
         Set<String> files = new HashSet<>();
         compose.services().values().forEach(service -> files.add(service.buildFile()));
         files.remove("");
-        assertEquals(Set.of("docker/Dockerfile", "docker/flink.Dockerfile"), files);
+        assertEquals(Set.of("docker/Dockerfile", "docker/flink.Dockerfile", "docker/shop.Dockerfile"), files);
         for (String file : files) {
             List<String> lines = Files.readAllLines(PROJECT.resolve(file));
             lines.stream().filter(line -> line.startsWith("COPY ")).forEach(line -> assertCopies(file, line));

@@ -1,0 +1,49 @@
+name: build
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  tests:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "17", cache: maven}
+      # The tests of the chart take their tools from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with: {name: test-logs, path: target/test-logs}
+
+  composition:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "17", cache: maven}
+      - run: scripts/package
+      - uses: actions/upload-artifact@v6
+        with: {name: archive, path: target/dist/*.tar.gz}
+      - run: docker compose build
+      - run: docker compose up --detach
+      - name: Wait until a customer has moved
+        timeout-minutes: 10
+        run: |
+          until curl --silent http://127.0.0.1:8091/metrics http://127.0.0.1:8092/metrics | grep '^foreshard_executor_pause_seconds_count [1-9]'; do
+            sleep 5
+          done
+      - run: docker compose logs --tail 200
+        if: failure()

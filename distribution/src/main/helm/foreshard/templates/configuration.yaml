@@ -1,0 +1,6 @@
+{{- include "foreshard.check" . -}}
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "foreshard.metadata" (dict "root" . "part" "configuration") | nindent 2 }}
+data:
+  foreshard.yaml: | {{- include "foreshard.configuration" . | nindent 4 }}

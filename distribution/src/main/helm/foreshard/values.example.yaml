@@ -1,0 +1,33 @@
+# Two regions with a PostgreSQL partition each. Install it with --set region=us-east, and then with --set region=eu-west.
+images:
+  services: registry.example/foreshard/services:0.4.0
+  flink: registry.example/foreshard/flink:0.4.0
+
+secrets:
+  kafka: [init, executor, sidecar, jobs]
+  stores: [init, executor, sidecar]
+  clients: [sidecar]
+
+jobs:
+  stateDirectory: s3://example/foreshard
+
+configuration:
+  regions: [us-east, eu-west]
+  roundTrips:
+    us-east: {eu-west: 76ms}
+  partitions:
+    us-east-1: {region: us-east, kind: postgres, host: postgres.us-east.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/us-east-1}
+    eu-west-1: {region: eu-west, kind: postgres, host: postgres.eu-west.example, port: 5432, user: foreshard, passwordFile: /secrets/stores/eu-west-1}
+  caches:
+    us-east: {host: redis.us-east.example, port: 6379}
+    eu-west: {host: redis.eu-west.example, port: 6379}
+  kafka:
+    bootstrapServers: ["kafka.example:9093"]
+    securityProtocol: sasl-ssl
+    username: foreshard
+    passwordFile: /secrets/kafka/password
+  etcd:
+    endpoints: ["etcd.example:2379"]
+  sidecar:
+    users:
+      shop: {passwordFile: /secrets/clients/shop}
