@@ -37,7 +37,8 @@
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory/>
-      <includes><include>LICENSE</include><include>NOTICE</include></includes>
+      <includes><include>LICENSE</include><include>NOTICE</include><include>CHANGELOG.md</include><include>docker/prometheus.yml</include>
+        <include>examples/forwarding/*</include><include>examples/shipping/*</include></includes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet><directory>../migration-executor/src/main/resources</directory><outputDirectory>conf</outputDirectory><includes><include>log4j2-*.xml</include></includes></fileSet>

@@ -125,8 +125,9 @@ final class Pod {
         }
     }
 
+    /** In its usual spelling, a loopback address would mean that the sidecars of all regions share a machine and its ports. */
     private String local(String text) {
-        return text.replace("0.0.0.0", address())
+        return text.replace("0.0.0.0", "'::ffff:" + address() + "'")
                 .replace("$(POD_NAME)", name)
                 .replaceAll("/secrets/|/etc/foreshard/", root + "$0");
     }
