@@ -39,10 +39,10 @@ jobs:
         with: {name: archive, path: target/dist/*.tar.gz}
       - run: docker compose build
       - run: docker compose up --detach
-      - name: Wait until a customer has moved
+      - name: Wait until the planner has moved a customer
         timeout-minutes: 10
         run: |
-          until curl --silent http://127.0.0.1:8091/metrics http://127.0.0.1:8092/metrics | grep '^foreshard_executor_pause_seconds_count [1-9]'; do
+          until docker compose exec -T executor-1 foreshard history | grep ' moved .*leading rule'; do
             sleep 5
           done
       - run: docker compose logs --tail 200

@@ -38,7 +38,8 @@
       <directory>${project.basedir}/..</directory>
       <outputDirectory/>
       <includes><include>LICENSE</include><include>NOTICE</include><include>CHANGELOG.md</include><include>docker/prometheus.yml</include>
-        <include>examples/forwarding/*</include><include>examples/shipping/*</include></includes>
+        <include>examples/forwarding/*</include><include>examples/shipping/*</include>
+        <include>examples/shop/README.md</include><include>examples/shop/src/**</include></includes>
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet><directory>../migration-executor/src/main/resources</directory><outputDirectory>conf</outputDirectory><includes><include>log4j2-*.xml</include></includes></fileSet>

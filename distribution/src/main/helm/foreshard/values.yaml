@@ -18,7 +18,7 @@ images:
   pullSecrets: []
 
 # Each of the next four sections also takes "pod", with further fields of the pod's spec, such as nodeSelector, tolerations or
-# serviceAccountName, and "podAnnotations".
+# volumes, and "volumeMounts", "podLabels" and "podAnnotations".
 
 sidecar:
   replicas: 2
@@ -63,7 +63,7 @@ jobs:
   flinkConfiguration:
     state.backend.type: rocksdb
   env: []
-  # Further fields of each FlinkDeployment's spec.job, such as initialSavepointPath or state.
+  # Further fields of each FlinkDeployment's spec.job, such as initialSavepointPath or state. A parallelism of 1 leaves it to the configuration.
   analyzer: {parallelism: 1}
   planner: {parallelism: 1}
 

@@ -26,15 +26,43 @@
 {{- if not (has .Values.region ($configuration.regions | default list)) -}}
 {{- fail (printf "region is %q: expected one of configuration.regions %v" .Values.region ($configuration.regions | default list)) -}}
 {{- end -}}
+{{- range include "foreshard.controlPlane" . | fromJsonArray -}}
+{{- if not (has . $configuration.regions) -}}
+{{- fail (printf "configuration.controlPlane.regions has %q: expected one of configuration.regions %v" . $configuration.regions) -}}
+{{- end -}}
+{{- end -}}
+{{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-configuration" (include "foreshard.name" .)) | dig "data" "region" .Values.region -}}
+{{- if ne $installed .Values.region -}}
+{{- fail (printf "this release serves %s and cannot become %s: is --kube-context right?" $installed .Values.region) -}}
+{{- end -}}
+{{- if and .Values.jobs.enabled (hasPrefix "file:" .Values.jobs.stateDirectory) (not (or .Values.jobs.stateClaim .Values.jobs.volumeMounts)) -}}
+{{- fail "jobs.stateDirectory is a local folder, which the pods do not share: set jobs.stateClaim" -}}
+{{- end -}}
 {{- if not (or (dig "sidecar" "users" dict $configuration) .Values.sidecar.allowAnonymous) -}}
 {{- fail "every pod could read and write all data: add configuration.sidecar.users, or set sidecar.allowAnonymous" -}}
 {{- end -}}
 {{- with regexFind "\"(password|truststorePassword|token)\":[^{]" (toJson $configuration) -}}
 {{- fail (printf "configuration goes into a ConfigMap, so it must not hold a %[1]s: use %[1]sFile, and list its Secret under secrets" (regexFind "\\w+" .)) -}}
 {{- end -}}
-{{- range regexFindAll "/secrets/[^/\"]+/" (toJson $configuration) -1 -}}
-{{- if not (hasKey $.Values.secrets (base .)) -}}
-{{- fail (printf "configuration names a file in %s, but secrets does not list %s" . (base .)) -}}
+{{- include "foreshard.checkSecrets" . -}}
+{{- end -}}
+
+{{/* A job that lacks a file would wait for it, and Helm would report success. */}}
+{{- define "foreshard.checkSecrets" -}}
+{{- $sections := dict
+    "init" (list "kafka" "etcd" "partitions" "caches")
+    "executor" (list "kafka" "etcd" "partitions" "caches" "console")
+    "sidecar" (list "kafka" "etcd" "partitions" "sidecar")
+    "jobs" (list "kafka") -}}
+{{- range $part, $names := $sections -}}
+{{- $own := get $.Values $part -}}
+{{- range $section := ternary $names list (dig "enabled" true $own) -}}
+{{- $options := omit (get $.Values.configuration $section | default dict) (ternary "" "schemaRegistryFile" (eq $part "jobs")) -}}
+{{- range regexFindAll "[\":]/secrets/[^/\"]+/" (toJson $options) -1 -}}
+{{- if not (has $part (get $.Values.secrets (base .) | default list)) -}}
+{{- fail (printf "configuration.%s names a file of the Secret %s, but secrets does not list %[2]s for %s" $section (base .) $part) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -19,6 +19,7 @@ labels: {{- include "foreshard.labels" . | nindent 2 }}
 {{/* The checksum replaces the pods when the configuration changes. */}}
 {{- define "foreshard.podMetadata" -}}
 labels: {{- include "foreshard.labels" . | nindent 2 }}
+  {{- with (get .root.Values .part).podLabels }}{{ toYaml . | nindent 2 }}{{ end }}
 annotations:
   checksum/configuration: {{ include "foreshard.configuration" .root | sha256sum | quote }}
   {{- with (get .root.Values .part).podAnnotations }}{{ toYaml . | nindent 2 }}{{ end }}
@@ -26,7 +27,13 @@ annotations:
 
 {{/* A pod's spec without its containers. */}}
 {{- define "foreshard.pod" -}}
-{{- mergeOverwrite (include "foreshard.podDefaults" . | fromYaml) ((get .root.Values .part).pod | default dict) | toYaml -}}
+{{- $defaults := include "foreshard.podDefaults" . | fromYaml -}}
+{{- $given := (get .root.Values .part).pod | default dict -}}
+{{- with pick $given "containers" "restartPolicy" "terminationGracePeriodSeconds" -}}
+{{- fail (printf "%s.pod cannot set %v, because the chart does" $.part (keys .)) -}}
+{{- end -}}
+{{- $volumes := dict "volumes" (concat $defaults.volumes ($given.volumes | default list)) -}}
+{{- mergeOverwrite $defaults $given $volumes | toYaml -}}
 {{- end -}}
 
 {{- define "foreshard.podDefaults" -}}
@@ -90,6 +97,7 @@ env:
 volumeMounts:
   - {name: foreshard, mountPath: /etc/foreshard, readOnly: true}
   - {name: tmp, mountPath: /tmp}
+  {{- with $own.volumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
   {{- if eq .part "jobs" }}
   - {name: log, mountPath: /opt/flink/log}
   {{- if $own.stateClaim }}

@@ -6,6 +6,7 @@ kind: ConfigMap
 metadata: {{- include "foreshard.metadata" $self | nindent 2 }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-weight: "-1"
 data:
   foreshard.yaml: | {{- include "foreshard.configuration" . | nindent 4 }}
@@ -15,6 +16,7 @@ kind: Job
 metadata: {{- include "foreshard.metadata" $self | nindent 2 }}
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 3
   template:

@@ -36,6 +36,7 @@ subjects:
     "execution.checkpointing.dir" (printf "%s/%s/checkpoints" $state $job)
     "execution.checkpointing.savepoint-dir" (printf "%s/%s/savepoints" $state $job)
     "user.artifacts.base-dir" "/tmp/artifacts"
+    "kubernetes.operator.job.savepoint-on-deletion" "true"
     "web.submit.enable" "false"
     "metrics.reporter.prometheus.factory.class" "org.apache.flink.metrics.prometheus.PrometheusReporterFactory"
     "metrics.reporter.prometheus.port" "9249" }}

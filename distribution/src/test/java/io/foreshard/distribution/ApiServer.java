@@ -21,6 +21,7 @@ final class ApiServer implements AutoCloseable {
     private final Resources resources = new Resources();
     private final Path folder;
     private final List<String> kubectl;
+    private final List<String> helmOptions;
 
     ApiServer(Path folder) throws IOException {
         this.folder = folder;
@@ -47,6 +48,12 @@ final class ApiServer implements AutoCloseable {
         ChildProcess server =
                 ChildProcess.start(ChildProcess.Spec.of("kube-apiserver", command, folder, folder.resolve("log")));
         resources.add(server::kill);
+        helmOptions = List.of(
+                "--dry-run=server",
+                "--kubeconfig=/dev/null",
+                "--kube-apiserver=https://127.0.0.1:" + port,
+                "--kube-token=" + token,
+                "--kube-insecure-skip-tls-verify");
         kubectl = List.of(
                 "kubectl",
                 "--kubeconfig=/dev/null",
@@ -65,6 +72,12 @@ final class ApiServer implements AutoCloseable {
     Programs.Result ask(Object... words) {
         return Programs.run(
                 Stream.concat(kubectl.stream(), Tool.command(words).stream()).toList());
+    }
+
+    /** Runs a command of Helm that sees the objects here, and changes none. */
+    Programs.Result helm(List<String> command) {
+        return Programs.run(
+                Stream.concat(command.stream(), helmOptions.stream()).toList());
     }
 
     Programs.Result create(String objects) throws IOException {

@@ -177,6 +177,7 @@ class ChartIT {
                                 .port());
         configuration.withObject("/console").put("port", 0);
         values.withObject("/jobs")
+                .put("stateClaim", "flink")
                 .put("stateDirectory", cluster.resolve("state").toUri().toString());
         return Files.writeString(cluster.resolve("values.json"), values.toString());
     }

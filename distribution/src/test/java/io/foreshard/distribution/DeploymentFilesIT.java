@@ -25,7 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeploymentFilesIT {
 
     private static final String EVERYTHING =
-            "region=us-east,monitoring.podMonitor=true,monitoring.rules=true,monitoring.labels.release=prometheus,jobs.stateClaim=flink";
+            "region=us-east,monitoring.podMonitor=true,monitoring.rules=true,monitoring.labels.release=prometheus,jobs.stateClaim=flink"
+                    + ",jobs.pod.volumes[0].name=ranges,jobs.pod.volumes[0].configMap.name=ranges,jobs.podLabels.team=data"
+                    + ",jobs.volumeMounts[0].name=ranges,jobs.volumeMounts[0].mountPath=/ranges";
 
     @TempDir
     Path folder;
@@ -41,6 +43,9 @@ class DeploymentFilesIT {
                     server.ask("label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"));
             assertAccepted(server.ask("create", "serviceaccount", "default"));
             assertAccepted(server.create(chart.text()));
+            String moved =
+                    server.helm(Chart.command(Chart.EXAMPLE, "region=eu-west")).output();
+            assertTrue(moved.contains("serves us-east and cannot become eu-west"), moved);
 
             // The level is enforced on pods alone, and no controller runs that would create them.
             List<JsonNode> pods = chart.objects().stream()
@@ -76,7 +81,11 @@ class DeploymentFilesIT {
         "configuration.sidecar.users=null, sidecar.allowAnonymous",
         "configuration.etcd.password=x, use passwordFile",
         "configuration.etcd.passwordFile=/secrets/etcd/x, does not list etcd",
-        "sidecar.replica=3, replica"
+        "sidecar.replica=3, replica",
+        "configuration.controlPlane.regions={mars}, controlPlane.regions has",
+        "secrets.stores={init}, does not list stores for executor",
+        "jobs.stateDirectory=file:///state, jobs.stateClaim",
+        "sidecar.pod.restartPolicy=Never, cannot set"
     })
     void valuesThatAreWrongOrUnsafeAreRefused(String setting, String message) {
         Programs.Result result = Programs.run(Chart.command(Chart.EXAMPLE, "region=us-east," + setting));
