@@ -62,7 +62,7 @@ final class MissingCommands {
                 "several keys cannot be changed atomically, because they may live in different regions",
                 "copy move msetnx renamenx");
         add(
-                "docs/guides/redis-clients.md lists the commands of the sidecar",
+                "docs/reference/redis.md lists the commands of the sidecar",
                 "dump expiretime fcall fcall_ro getrange hrandfield lcs migrate pexpiretime restore setrange substr touch");
     }
 

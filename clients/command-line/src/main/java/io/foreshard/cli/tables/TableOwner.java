@@ -18,6 +18,7 @@ import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.VisibleText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,7 +41,11 @@ public final class TableOwner {
             description = "Role that owns the tables; default: the one that the configuration names for the partition")
     private @Nullable String user;
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password of --user")
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "File that contains the password of --user, or a folder with such a file for each partition, named as that")
     private @Nullable Path passwordFile;
 
     void withPartitions(
@@ -56,8 +61,9 @@ public final class TableOwner {
             for (PartitionConfiguration partition :
                     Iterables.filter(OwnerCommand.partitions(configuration), one -> among.contains(one.id()))) {
                 PartitionOptions options = deployment.options(partition);
-                PartitionOptions asOwner =
-                        user == null ? options : options.withCredentials(Optional.of(user), password(passwordFile));
+                PartitionOptions asOwner = user == null
+                        ? options
+                        : options.withCredentials(Optional.of(user), password(passwordFile, partition.id()));
                 all.put(partition.id(), new TableGroupInstallation(asOwner, tables, OwnerCommand.mover(partition)));
             }
             work.accept(all);
@@ -90,7 +96,7 @@ public final class TableOwner {
         } catch (StoreException e) {
             throw new CommandFailure(
                     "the sequences of " + group + " may give a number twice, because " + e.getMessage()
-                            + "\nRun this command again with --user, as the role that owns the tables.",
+                            + "\nRun this command again with --user and --password-file, as the role that owns the tables.",
                     e);
         }
     }
@@ -132,7 +138,8 @@ public final class TableOwner {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Optional<Secret> password(@Nullable Path file) {
+    static Optional<Secret> password(@Nullable Path given, PartitionId partition) {
+        Path file = given != null && Files.isDirectory(given) ? given.resolve(partition.name()) : given;
         try {
             return file == null ? Optional.empty() : Optional.of(Secret.inFile(file));
         } catch (IOException e) {

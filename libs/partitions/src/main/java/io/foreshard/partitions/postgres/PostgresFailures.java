@@ -34,6 +34,8 @@ public final class PostgresFailures {
     /** It does not take connections now: starting, stopping, recovering. */
     private static final String CANNOT_CONNECT_NOW = "57P03";
 
+    private static final String REJECTED = "08004";
+
     /** A table group cannot show that a move or a deletion is safe. */
     private static final String UNSAFE = "FS006";
 
@@ -61,6 +63,9 @@ public final class PostgresFailures {
         }
         if (state.startsWith("28") || state.startsWith("3D") || state.startsWith("42")) {
             return exception(Code.BROKEN, options, "refuses us; check user, password and database", failure);
+        }
+        if (REJECTED.equals(state)) {
+            return exception(Code.UNREACHABLE, options, "rejects the connection; check the password and TLS", failure);
         }
         return exception(Code.UNREACHABLE, options, "cannot be reached; is it running?", failure);
     }

@@ -25,7 +25,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             SELECT CASE effect WHEN 'UPDATE' THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
             UNION ALL
             SELECT 'NOTE', 'these tables are in no list, and the installation records that their rows stay: '
-                || string_agg(subject::regclass::text, ', ' ORDER BY subject::regclass::text COLLATE "C"), 'add those that hold rows of customers to tables:'
+                || string_agg(subject::regclass::text, ', ' ORDER BY subject::regclass::text COLLATE "C"), 'add those that hold rows of customers to the tables of the group'
             FROM o WHERE effect = 'RECORDED' HAVING count(*) > 0
             """;
 
