@@ -55,15 +55,13 @@ final class DemoOptions {
                     + "without any knowledge (default: ${DEFAULT-VALUE}).")
     int historyDays = 7;
 
-    @Option(
-            names = "--customers",
-            description = "Customers of the generated workload (default: 100, with --tables 50).")
+    @Option(names = "--customers", description = "Customers of the generated workload (default: 50).")
     @Nullable
     Integer givenCustomers;
 
     @Option(
             names = "--rate",
-            description = "Accesses per second, on average (default: 250, with --tables 30). A trace is cut to fit.")
+            description = "Accesses per second, on average (default: 125, with --tables 30). A trace is cut to fit.")
     @Nullable
     Integer givenRate;
 
@@ -117,11 +115,11 @@ final class DemoOptions {
     boolean stay;
 
     int customers() {
-        return givenCustomers != null ? givenCustomers : tables ? 50 : 100;
+        return givenCustomers != null ? givenCustomers : 50;
     }
 
     int rate() {
-        return givenRate != null ? givenRate : tables ? 30 : 250;
+        return givenRate != null ? givenRate : tables ? 30 : 125;
     }
 
     /** Beside the demo's own. */
