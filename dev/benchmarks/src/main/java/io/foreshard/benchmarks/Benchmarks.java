@@ -8,6 +8,7 @@ import io.foreshard.benchmarks.migration.MigrationBenchmark;
 import io.foreshard.benchmarks.pipeline.PipelineBenchmark;
 import io.foreshard.benchmarks.placement.PlacementBenchmark;
 import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
+import io.foreshard.benchmarks.results.ResultsBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
 import io.foreshard.benchmarks.tables.PauseBenchmark;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
             PipelineBenchmark.class,
             PlacementBenchmark.class,
             PrefetchBenchmark.class,
+            ResultsBenchmark.class,
             ShiftBenchmark.class,
             SidecarBenchmark.class,
             SidecarSoak.class,

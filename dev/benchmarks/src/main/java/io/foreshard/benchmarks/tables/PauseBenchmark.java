@@ -7,30 +7,26 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.report.Report;
-import io.foreshard.schemas.MigrationEvent;
-import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.StackOptions;
-import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.report.Percentiles;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.shop.Shop;
 import io.foreshard.stack.shop.ShopCustomer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,11 +36,12 @@ import picocli.CommandLine.Option;
         name = "pause",
         description = {
             "Starts three regions without the jobs, and moves customers of the shop in every direction, one at a time.",
-            "A pause is what the executor reports: from sending the freeze until the target's activation is answered."
+            "A pause is the longest time in which neither database admits a transaction of the customer, as seen from beside each of them."
         })
 public final class PauseBenchmark extends BenchmarkCommand {
 
     private static final int PURCHASES = 20;
+    private static final long PROBE_MILLIS = 3;
 
     /** These positions of regions, after the first region, cover all six directions. */
     private static final int[] TOUR = {1, 2, 0, 2, 1, 0};
@@ -59,7 +56,7 @@ public final class PauseBenchmark extends BenchmarkCommand {
     private record Move(String from, String to, double millis, double roundTrips) {}
 
     @Override
-    protected void run(ProgressLog progress) throws IOException, InterruptedException {
+    protected void run(ProgressLog progress) throws IOException, InterruptedException, SQLException {
         Limits.check("--tours", tours, 1, 1_000);
         try (TemporaryFolder folder = TemporaryFolder.create("pause");
                 LocalStack stack = LocalStack.start(
@@ -101,37 +98,70 @@ public final class PauseBenchmark extends BenchmarkCommand {
         }
     }
 
-    @SuppressWarnings("try") // the tail only has to run
-    private List<Move> tour(LocalStack stack, ItemId item, ProgressLog progress) throws InterruptedException {
+    private List<Move> tour(LocalStack stack, ItemId item, ProgressLog progress)
+            throws InterruptedException, SQLException {
         ForeshardConfiguration configuration = stack.configuration();
-        BlockingQueue<MigrationEvent> pauses = new LinkedBlockingQueue<>();
-        Set<String> reported = new HashSet<>();
         List<Move> moves = new ArrayList<>();
-        try (var tail = new TopicTail<>(configuration, Topic.MIGRATION_EVENTS, MigrationEvent.class, event -> {
-            if (event.getPauseMicros() > 0 && reported.add(event.getMigrationId())) {
-                pauses.add(event);
-            }
-        })) {
-            Region from = configuration.regions().get(0);
-            for (int i = 0; i < (tours + 1) * TOUR.length; i++) {
-                Region to = configuration.regions().get(TOUR[i % TOUR.length]);
-                var result = stack.installed()
-                        .foreshard(stack.configurationFile(), "migrate", item.key(), "--to", to + "-1");
-                MigrationEvent event = result.exitCode() == 0 ? pauses.poll(1, TimeUnit.MINUTES) : null;
-                if (event == null) {
-                    throw new IllegalStateException("no move to " + to + ": " + result.output());
-                }
-                double millis = event.getPauseMicros() / 1e3;
-                moves.add(new Move(
-                        from.name(),
-                        to.name(),
-                        millis,
-                        millis / configuration.toTopology().roundTripMillis(from, to)));
-                progress.log("%s to %s: %.0f ms", from, to, millis);
-                from = to;
-            }
+        Region from = configuration.regions().get(0);
+        for (int i = 0; i < (tours + 1) * TOUR.length; i++) {
+            Region to = configuration.regions().get(TOUR[i % TOUR.length]);
+            double millis = pauseMillis(stack, item, from, to);
+            moves.add(new Move(
+                    from.name(),
+                    to.name(),
+                    millis,
+                    millis / configuration.toTopology().roundTripMillis(from, to)));
+            progress.log("%s to %s: %.0f ms", from, to, millis);
+            from = to;
         }
         return moves;
+    }
+
+    /** The executor's own figure ends at the commit, but the target admits transactions only after its activation. */
+    private static double pauseMillis(LocalStack stack, ItemId item, Region from, Region to)
+            throws InterruptedException, SQLException {
+        try (Connection source = connect(stack, from);
+                Connection target = connect(stack, to)) {
+            if (!admits(source, item) || admits(target, item)) {
+                throw new IllegalStateException(item + " is not at home in " + from);
+            }
+            var move = CompletableFuture.supplyAsync(() -> stack.installed()
+                    .foreshard(stack.configurationFile(), "migrate", item.key(), "--to", to.name(), "--wait"));
+            long lastAdmitted = System.nanoTime();
+            while (!move.isDone() && admits(source, item)) {
+                lastAdmitted = System.nanoTime();
+                Thread.sleep(PROBE_MILLIS);
+            }
+            while (!move.isDone() && !admits(target, item)) {
+                Thread.sleep(PROBE_MILLIS);
+            }
+            double millis = (System.nanoTime() - lastAdmitted) / 1e6;
+            if (move.join().exitCode() != 0 || !admits(target, item)) {
+                throw new IllegalStateException(
+                        "no move to " + to + ": " + move.join().output());
+            }
+            return millis;
+        }
+    }
+
+    private static Connection connect(LocalStack stack, Region region) throws SQLException {
+        return Shop.connect(stack.configuration().partitions().values().stream()
+                .filter(partition -> partition.region().equals(region))
+                .findAny()
+                .orElseThrow());
+    }
+
+    private static boolean admits(Connection database, ItemId item) throws SQLException {
+        try (PreparedStatement enter = database.prepareStatement("SELECT foreshard_tables.enter(?, ?)")) {
+            enter.setString(1, item.itemId());
+            enter.setString(2, item.customerId());
+            return enter.execute();
+        } catch (SQLException e) {
+            if (RestlessWriter.ELSEWHERE.contains(e.getSQLState())) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private static Map<String, Double> percentiles(List<Move> moves, ToDoubleFunction<Move> figure) {

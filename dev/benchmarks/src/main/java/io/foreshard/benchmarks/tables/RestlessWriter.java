@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Buys for one customer without a pause, wherever the customer is, and notes how long it had to wait. One thread. */
 final class RestlessWriter implements Runnable {
 
-    private static final Set<String> ELSEWHERE = Set.of("FS001", "FS002", "55P03");
+    static final Set<String> ELSEWHERE = Set.of("FS001", "FS002", "55P03");
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final List<Connection> connections;

@@ -1,0 +1,64 @@
+package io.foreshard.benchmarks.results;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One run whose figures the manual publishes.
+ *
+ * @param name of its file in {@code docs/results}
+ * @param command words with single blanks between them; OUT, WORK and TRACES stand for paths
+ */
+record PublishedRun(String name, String command) {
+
+    /** The real traces, which are not part of the project. */
+    static final List<String> TRACES = List.of("gowalla", "foursquare", "aircraft", "tickets", "chat", "web-1995");
+
+    static List<PublishedRun> all() {
+        List<PublishedRun> runs = new ArrayList<>(List.of(
+                new PublishedRun("demo-tables", "scripts/demo --tables --run-folder WORK --json OUT"),
+                new PublishedRun("demo-items", "scripts/demo --run-folder WORK --json OUT"),
+                bench("pause", "pause"),
+                bench("tables", "tables --rows 1000,20000 --moves 10"),
+                bench("migration", "migration --moves-per-second 0"),
+                bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),
+                bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
+                bench("growth", "growth --customers 10000 --idle-seconds 5"),
+                new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT")));
+        for (String habit : List.of("commuters", "shifts")) {
+            runs.add(bench(habit, "placement --customers 20 --habit " + habit));
+            runs.add(bench(habit + "-late", "placement --customers 20 --log-delay 1h --habit " + habit));
+        }
+        for (String trace : TRACES) {
+            String option = " --trace TRACES/" + trace + ".csv.gz";
+            runs.add(bench("placement-" + trace, "placement" + option));
+            runs.add(bench("copies-5-" + trace, "prefetch --writes 5" + option));
+            runs.add(bench("copies-25-" + trace, "prefetch --writes 25" + option));
+        }
+        return runs;
+    }
+
+    private static PublishedRun bench(String name, String arguments) {
+        return new PublishedRun(name, "scripts/bench " + arguments + " --out OUT");
+    }
+
+    Optional<Path> trace(Path traces) {
+        return Stream.of(command.split(" "))
+                .filter(word -> word.startsWith("TRACES/"))
+                .map(word -> traces.resolve(Path.of(word).getFileName()))
+                .findAny();
+    }
+
+    List<String> words(Path out, Path work, Path traces) {
+        return Stream.of(command.split(" "))
+                .map(word -> switch (word) {
+                    case "OUT" -> out.toString();
+                    case "WORK" -> work.toString();
+                    default -> word.replace("TRACES", traces.toString());
+                })
+                .toList();
+    }
+}
