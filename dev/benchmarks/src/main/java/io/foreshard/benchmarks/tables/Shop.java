@@ -34,7 +34,9 @@ final class Shop implements AutoCloseable {
             List.of(
                     new GroupedTable("customers", "id", null),
                     new GroupedTable("orders", null, null),
-                    new GroupedTable("order_lines", null, "orders")));
+                    new GroupedTable("order_lines", null, "orders")),
+            List.of("plain.customers", "plain.orders", "plain.order_lines"),
+            List.of());
 
     private static final String SCHEMA = """
             CREATE TABLE customers (id bigint PRIMARY KEY, name text NOT NULL, balance bigint NOT NULL DEFAULT 0);
