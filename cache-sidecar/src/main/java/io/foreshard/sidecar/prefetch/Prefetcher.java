@@ -155,6 +155,9 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     public void missed(List<Key> keys) {
         onMiss(() -> {
             keys.forEach(ledger::miss);
+            // Earlier hits come first. If only some of a visit were learned, the next one would fetch its items in two
+            // batches.
+            countOutcomes();
             lookAhead(keys);
         });
     }

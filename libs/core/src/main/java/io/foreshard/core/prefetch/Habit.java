@@ -95,6 +95,7 @@ final class Habit {
         if (used < 0 || usedAt[used] == NEVER) {
             return List.of();
         }
+        creditEarlyFollowers(used, hold);
         int known = count;
         for (String other : others) {
             if (count < ITEMS && find(other) < 0) {
@@ -102,6 +103,24 @@ final class Habit {
             }
         }
         return companions(used, known, now, hold);
+    }
+
+    /** A listing takes as long as the first read, so the second read often overtakes it. That item has followed, although it was unknown and had no chance. */
+    private void creditEarlyFollowers(int used, long hold) {
+        for (int other = 0; other < count; other++) {
+            if (chances[used * ITEMS + other] == 0
+                    && usedAt[other] > usedAt[used]
+                    && usedAt[other] < usedAt[used] + hold) {
+                chance(used, other);
+                waitsFor[used] &= ~(1 << other);
+                follow(used, other);
+            }
+        }
+    }
+
+    private void follow(int a, int b) {
+        followed[a * ITEMS + b]++;
+        usualPairs.followed(names[a], names[b]);
     }
 
     /** Gives each item from a slot on that is not held its chance to follow. */
@@ -204,8 +223,7 @@ final class Habit {
             if ((waitsFor[a] & bit) != 0) {
                 waitsFor[a] &= ~bit;
                 if (now < usedAt[a] + hold) {
-                    followed[a * ITEMS + used]++;
-                    usualPairs.followed(names[a], names[used]);
+                    follow(a, used);
                 }
             }
         }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -177,5 +178,20 @@ class HabitTest {
         }
         double faded = habit.used("a", now + 1_000, HOLD).get(0).probability();
         assertTrue(faded < 0.2, "p " + faded);
+    }
+
+    @Test
+    void anItemThatIsReadBeforeTheListingArrivesIsLearnedLikeTheOthers() {
+        NameHabits names = new NameHabits(new Outcomes(500));
+        for (int customer = 0; customer < 8; customer++) {
+            Habit habit = new Habit(names, new Outcomes(20));
+            var unused = habit.used("banner", 0, HOLD);
+            unused = habit.used("profile", 1, HOLD);
+            unused = habit.used("cart", 2, HOLD);
+            unused = habit.add("profile", List.of("banner", "cart", "orders", "profile"), 3, HOLD);
+            unused = habit.used("orders", 4, HOLD);
+        }
+
+        assertEquals(Set.of("cart", "orders"), Set.copyOf(names.provenFollowers("profile")));
     }
 }
