@@ -3,7 +3,8 @@
 # The region that this installation serves.
 region: ""
 
-# The content of foreshard.yaml. The chart adds the addresses and ports of its pods.
+# The content of foreshard.yaml. The chart replaces the addresses and ports of sidecars and executors, which then listen on
+# all addresses of their pods, and the drainDelay of the sidecars.
 configuration: {}
 
 # Secrets that exist in the namespace, each with the programs that get it: init, executor, sidecar or jobs. A key appears as the
