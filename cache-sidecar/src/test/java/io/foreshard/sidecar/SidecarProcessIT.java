@@ -102,7 +102,7 @@ class SidecarProcessIT {
         assertEquals("+OK\r\n", here.call("SET", "c:x", "1"));
         assertEquals(bulk("1"), there.call("GET", "c:x"));
         long before = us.metrics().reads(Tier.LOCAL_CACHE);
-        TimeUnit.MILLISECONDS.sleep(3000);
+        TimeUnit.MILLISECONDS.sleep(SidecarWorld.BOUND.toMillis() + 1000);
         assertEquals(bulk("1"), there.call("GET", "c:x"));
         assertEquals(before + 1, us.metrics().reads(Tier.LOCAL_CACHE), "it was vouched for by the change log");
         assertEquals("+OK\r\n", here.call("SET", "c:x", "2"));
@@ -120,7 +120,7 @@ class SidecarProcessIT {
             await("watermarks of the second", SOON, () -> {
                 connection.call("GET", "warm:up");
                 long hits = second.metrics().reads(Tier.LOCAL_CACHE);
-                TimeUnit.MILLISECONDS.sleep(2500);
+                TimeUnit.MILLISECONDS.sleep(SidecarWorld.BOUND.toMillis() + 500);
                 connection.call("GET", "warm:up");
                 return second.metrics().reads(Tier.LOCAL_CACHE) > hits;
             });

@@ -3,7 +3,9 @@ package io.foreshard.sidecar;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -55,7 +57,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Real etcd, Kafka, a PostgreSQL and a Redis as partitions of two regions, and a Redis as cache of each. By the rule everything
- * lives in eu-1; the staleness bound is two seconds.
+ * lives in eu-1.
  */
 @SuppressWarnings("try") // a test that is interrupted while it stops its servers ends all the same
 final class SidecarWorld implements AutoCloseable {
@@ -64,7 +66,9 @@ final class SidecarWorld implements AutoCloseable {
     static final Region US = new Region("us-east");
     static final PartitionId EU_1 = new PartitionId("eu-1");
     static final PartitionId US_1 = new PartitionId("us-1");
-    static final Duration BOUND = Duration.ofSeconds(2);
+
+    /** The shipped staleness bound, which the sidecars have unless its expiry is the subject of a test. */
+    static final Duration BOUND = SettingRecords.defaults(SidecarSettings.class).stalenessBound();
 
     private static final List<PortLease> LEASES = new ArrayList<>();
 
@@ -72,6 +76,7 @@ final class SidecarWorld implements AutoCloseable {
     private final TemporaryFolder folder;
     private final KafkaProducer<byte[], byte[]> producer;
     private final DefaultRule rule;
+    private final Duration stalenessBound;
     private final String topicPrefix = SharedKafka.newPrefix();
     final EtcdServer etcd;
     final KafkaServer kafka;
@@ -86,6 +91,11 @@ final class SidecarWorld implements AutoCloseable {
 
     /** @param ruled the partitions over which the default rule spreads the customers */
     SidecarWorld(List<PartitionId> ruled) {
+        this(ruled, BOUND);
+    }
+
+    SidecarWorld(List<PartitionId> ruled, Duration stalenessBound) {
+        this.stalenessBound = stalenessBound;
         folder = opened(TemporaryFolder.create("sidecar-it"));
         makeReadable();
         etcd = opened(EtcdServer.start(folder.resolve("etcd")));
@@ -158,7 +168,7 @@ final class SidecarWorld implements AutoCloseable {
                 .set("caches.us-east.port", usCache.port())
                 .set("sidecars.eu-west.port", freePort())
                 .set("sidecars.us-east.port", freePort())
-                .set("sidecar.stalenessBound", BOUND)
+                .set("sidecar.stalenessBound", stalenessBound)
                 .set("controlGroup.share", 0.0)
                 .set("shardMap.firstHome", "hash")
                 .set("kafka.topicPrefix", topicPrefix)

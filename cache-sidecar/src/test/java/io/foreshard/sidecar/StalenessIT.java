@@ -1,6 +1,5 @@
 package io.foreshard.sidecar;
 
-import static io.foreshard.sidecar.SidecarWorld.BOUND;
 import static io.foreshard.sidecar.SidecarWorld.EU;
 import static io.foreshard.sidecar.SidecarWorld.US;
 import static io.foreshard.sidecar.SidecarWorld.await;
@@ -32,6 +31,9 @@ class StalenessIT {
     private static final String ELECTED = "publishing the change log of partition 'eu-1'";
     private static final Duration SOON = Duration.ofSeconds(30);
 
+    /** The bound is short, so that every outage of this test outlasts it. */
+    private static final Duration BOUND = Duration.ofSeconds(2);
+
     /** Copies were served while news of them could not come; else this has shown nothing. */
     private static final long MIN_FELT_MILLIS = BOUND.toMillis() / 2;
 
@@ -49,7 +51,7 @@ class StalenessIT {
 
     @Test
     void no_read_is_older_than_the_bound_whatever_fails(TestReporter reporter) throws Exception {
-        try (SidecarWorld world = new SidecarWorld();
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1), BOUND);
                 SidecarChild writing = SidecarChild.start(world, EU, folder, "eu-first");
                 SidecarChild alsoWriting = SidecarChild.start(world, EU, folder, "eu-second");
                 SidecarChild reading = SidecarChild.start(world, US, folder, "us-first");

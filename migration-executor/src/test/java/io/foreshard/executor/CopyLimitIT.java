@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What executors together copy into a store per second, by the bytes that the store itself has received. */
+@Tag("release")
 class CopyLimitIT {
 
     private static final Duration SOON = Duration.ofSeconds(40);
@@ -42,7 +44,10 @@ class CopyLimitIT {
     @Test
     void executorsKeepToOneLimitTogetherAndTheLastOneTakesOverThePartOfTheOther() throws Exception {
         try (TestServers servers = new TestServers()) {
-            var document = servers.document().set("executor.copyBytesPerSecond", "2MiB");
+            // The lease is short, because the test is about what happens when it expires.
+            var document = servers.document()
+                    .set("executor.copyBytesPerSecond", "2MiB")
+                    .set("executor.leaseTimeToLive", Duration.ofSeconds(2));
             ForeshardConfiguration configuration = document.toConfiguration(Map.of());
             Path file = servers.folder.resolve("foreshard.yaml");
             document.write(file);

@@ -93,7 +93,6 @@ class LastCopyIT {
     private ConfigurationDocument document() {
         return servers.document()
                 .set("executor.cooldown", SHORT)
-                .set("executor.leaseTimeToLive", Duration.ofSeconds(20))
                 .set("executor.freezeDeadline", Duration.ofSeconds(20))
                 .set("tables.shop.key", "customer_id")
                 .set("tables.shop.tables", List.of("orders"));

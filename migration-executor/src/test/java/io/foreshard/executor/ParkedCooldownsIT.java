@@ -68,10 +68,7 @@ class ParkedCooldownsIT {
     }
 
     private ForeshardConfiguration withCooldown(Duration cooldown) {
-        return servers.document()
-                .set("executor.cooldown", cooldown)
-                .set("executor.leaseTimeToLive", Duration.ofSeconds(20))
-                .toConfiguration(Map.of());
+        return servers.document().set("executor.cooldown", cooldown).toConfiguration(Map.of());
     }
 
     @AfterAll

@@ -35,7 +35,6 @@ class SuccessiveMovesIT {
         servers = new TestServers();
         ForeshardConfiguration configuration = servers.document()
                 .set("executor.cooldown", Duration.ofMinutes(30))
-                .set("executor.leaseTimeToLive", Duration.ofSeconds(10))
                 .toConfiguration(Map.of());
         TestServers.createTopics(configuration);
         client = new TestClient(configuration);

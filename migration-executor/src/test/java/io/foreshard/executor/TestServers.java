@@ -51,7 +51,7 @@ public final class TestServers implements AutoCloseable {
         kafka = starting.join();
     }
 
-    /** What all tests configure alike; short times. */
+    /** Returns what all tests configure alike. The cooldown is short, and the lease is the shipped one. */
     public ConfigurationDocument document() {
         ConfigurationDocument document = ConfigurationDocument.empty(folder.path())
                 .set("regions", List.of("eu-west", "us-east", "ap-south"))
@@ -67,8 +67,7 @@ public final class TestServers implements AutoCloseable {
                 .set("shardMap.followItems", false)
                 .set("executor.port", 0)
                 .set("console.port", 0)
-                .set("executor.cooldown", Duration.ofMillis(300))
-                .set("executor.leaseTimeToLive", Duration.ofSeconds(2));
+                .set("executor.cooldown", Duration.ofMillis(300));
         postgres(document, "eu-1", "eu-west", eu);
         postgres(document, "us-1", "us-east", us);
         return document.set("partitions.ap-1.region", "ap-south")

@@ -200,7 +200,7 @@ final class ShopDeployment implements AutoCloseable {
                 etcd: {endpoints: ["127.0.0.1:%d"]}
                 sidecars: {eu: {port: %d, metricsPort: 0}, us: {port: %d, metricsPort: 0}}
                 controlGroup: {share: 0}
-                executor: {port: 0, cooldown: 1h, leaseTimeToLive: 5s}
+                executor: {port: 0, cooldown: 1h}
                 """.formatted(
                         stores,
                         String.join(", ", caches.values()),

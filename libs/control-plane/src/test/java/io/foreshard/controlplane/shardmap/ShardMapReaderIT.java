@@ -311,7 +311,7 @@ class ShardMapReaderIT {
     }
 
     private static SessionLease lease(EtcdClient client) {
-        return new SessionLease(client, Duration.ofSeconds(5), Duration.ofSeconds(1)).start();
+        return new SessionLease(client, Duration.ofSeconds(10), Duration.ofSeconds(1)).start();
     }
 
     private static DefaultRule map(ShardMapReader reader) {
