@@ -30,7 +30,6 @@ import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.TopicTail;
 import io.foreshard.stack.soak.ShortLivedKeys;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,10 +41,14 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -61,6 +64,9 @@ import redis.clients.jedis.params.SetParams;
 /**
  * The product's main job, on the stack of {@code scripts/stack up} with the shipped defaults: an ordinary log gets in, and a busy customer moves. The tests
  * share the stack, so each has customers of its own and breaks nothing.
+ *
+ * <p>The start is the whole loop: it fails unless the analyzer, the planner and an executor move an item because of its log. The tests that assert a time or a
+ * measured share are in the release tier.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -80,10 +86,11 @@ class RealTrafficIT {
     private TemporaryFolder folder;
     private LocalStack stack;
     private DirectStores stores;
+    private KafkaProducer<String, String> producer;
     private long acknowledged;
 
     private interface Request {
-        void send() throws IOException, InterruptedException;
+        void send() throws ExecutionException, InterruptedException;
     }
 
     @BeforeAll
@@ -95,12 +102,17 @@ class RealTrafficIT {
                         changed.accessLogs = PolicyConfiguration.load(mapping).accessLogs());
         stack = LocalStack.start(options, Progress.SILENT);
         stores = DirectStores.open(stack.configuration());
+        producer = new KafkaProducer<>(
+                Map.<String, Object>copyOf(stack.configuration().kafka().clientProperties(HOME)),
+                new StringSerializer(),
+                new StringSerializer());
         ItemId first = createAtHome("warm-up");
         repeatUntilMoved(first, Duration.ofSeconds(1), AT_START, () -> sendJson(first));
     }
 
     @AfterAll
     void stop() {
+        producer.close();
         stores.close();
         stack.close();
         folder.close();
@@ -136,6 +148,7 @@ class RealTrafficIT {
     @Test
     @Order(Order.DEFAULT + 1)
     @SuppressWarnings("try") // the tail only has to be open
+    @Tag("release")
     void customersFollowTheLogsOfTwoNginxAlthoughOneShipperBatchesAndRestarts() throws Exception {
         ItemId visitor = createAtHome("visitor");
         ItemId emigrant = createAtHome("emigrant");
@@ -180,6 +193,7 @@ class RealTrafficIT {
     @Test
     @Order(Order.DEFAULT + 2)
     @SuppressWarnings("try") // the tail only has to be open
+    @Tag("release")
     void theLedgerAgreesWithWhatClientsMeasureAgainstTwinsInTheControlGroup() throws Exception {
         ControlGroup group = stack.configuration().controlGroup();
         Twins commuter = new Twins("twin-commuter", group);
@@ -253,12 +267,14 @@ class RealTrafficIT {
     }
 
     @Test
+    @Tag("release")
     void anItemFollowsOneAccessPerSecond() throws Exception {
         ItemId item = createAtHome("fast");
         repeatUntilMoved(item, Duration.ofSeconds(1), PROMISED, () -> sendJson(item));
     }
 
     @Test
+    @Tag("release")
     void anItemFollowsOneAccessInTenSeconds() throws Exception {
         ItemId item = createAtHome("slow");
         repeatUntilMoved(item, Duration.ofSeconds(10), PROMISED, () -> sendJson(item));
@@ -266,6 +282,7 @@ class RealTrafficIT {
 
     @Test
     @SuppressWarnings("try") // the tail only has to be open
+    @Tag("release")
     void locksTokensAndMissesStayWhileASessionFollowsItsUser() throws Exception {
         Set<String> requested = ConcurrentHashMap.newKeySet();
         try (Jedis europe = connect(FAR);
@@ -303,6 +320,7 @@ class RealTrafficIT {
     }
 
     @Test
+    @Tag("essential")
     void theCommandLineSaysWhyACustomerOfTheControlGroupStays() throws Exception {
         ItemId item = Stream.iterate(0, n -> n + 1)
                 .map(n -> new ItemId("control" + n, "cart"))
@@ -390,28 +408,13 @@ class RealTrafficIT {
         return stack.configuration().partition(partition).orElseThrow().region();
     }
 
-    private void sendJson(ItemId item) throws IOException, InterruptedException {
+    private void sendJson(ItemId item) throws ExecutionException, InterruptedException {
         sendJson(item, FAR);
     }
 
-    private void sendJson(ItemId item, Region from) throws IOException, InterruptedException {
-        kcat(List.of("{\"customerId\":\"" + item.customerId() + "\",\"itemId\":\"" + item.itemId() + "\",\"timestamp\":"
-                + System.currentTimeMillis() + ",\"region\":\"" + from + "\"}"));
-    }
-
-    private void kcat(List<String> lines) throws IOException, InterruptedException {
-        String brokers = String.valueOf(
-                stack.configuration().kafka().clientProperties(HOME).get("bootstrap.servers"));
-        Process kcat = new ProcessBuilder(
-                        Programs.require("kcat", "kcat").toString(), "-P", "-b", brokers, "-t", "access-logs")
-                .redirectErrorStream(true)
-                .start();
-        try (OutputStream in = kcat.getOutputStream()) {
-            for (String line : lines) {
-                in.write((line + "\n").getBytes(UTF_8));
-            }
-        }
-        String output = new String(kcat.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, kcat.waitFor(), output);
+    private void sendJson(ItemId item, Region from) throws ExecutionException, InterruptedException {
+        String line = "{\"customerId\":\"" + item.customerId() + "\",\"itemId\":\"" + item.itemId()
+                + "\",\"timestamp\":" + System.currentTimeMillis() + ",\"region\":\"" + from + "\"}";
+        producer.send(new ProducerRecord<>("access-logs", line)).get();
     }
 }
