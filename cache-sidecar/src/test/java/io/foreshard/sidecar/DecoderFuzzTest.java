@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -88,8 +89,9 @@ class DecoderFuzzTest {
     }
 
     @Test
+    @Tag("random")
     void any_bytes_in_any_pieces_are_answered_alike_and_leave_nothing_behind() {
-        long seed = Long.getLong("foreshard.test.seed", System.nanoTime());
+        long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         for (int i = 0; i < INPUTS; i++) {
             String input = input(random);

@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Random commands and transactions get the same bytes from the sidecar as from a real Redis 7.0. */
+@Tag("random")
 class RandomParityIT {
 
     @RegisterExtension
@@ -20,7 +22,7 @@ class RandomParityIT {
 
     @Test
     void thousands_of_random_sequences_get_the_same_bytes_in_both_protocols() throws IOException {
-        long seed = Long.getLong("foreshard.test.seed", System.nanoTime());
+        long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         int rounds = Integer.getInteger("foreshard.test.sequences", 4000);
         for (int round = 0; round < rounds; round += 100) {
@@ -59,7 +61,7 @@ class RandomParityIT {
 
     @Test
     void random_transactions_on_one_key_get_the_same_bytes() throws IOException {
-        long seed = Long.getLong("foreshard.test.seed", System.nanoTime());
+        long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         try (RawConnection ours = SERVERS.toSidecar();
                 RawConnection theirs = SERVERS.toRedis()) {

@@ -44,6 +44,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.RedisClient;
 
@@ -259,8 +260,9 @@ class RedisRegionalCacheIT {
 
     /** Readers that are slow, writers whose invalidations come in any order: what is there afterwards is the latest, or nothing. */
     @Test
+    @Tag("random")
     void after_all_invalidations_have_come_nothing_but_the_latest_state_is_there() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         for (int round = 0; round < 40; round++) {
             Key key = key("c:" + round);

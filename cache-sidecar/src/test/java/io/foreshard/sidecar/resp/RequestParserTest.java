@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestParserTest {
@@ -121,8 +122,9 @@ class RequestParserTest {
     }
 
     @Test
+    @Tag("random")
     void random_bytes_are_a_request_or_a_refusal_and_never_anything_else() {
-        long seed = Long.getLong("foreshard.test.seed", System.nanoTime());
+        long seed = Long.getLong("foreshard.test.seed", 1);
         Random random = new Random(seed);
         String alphabet = "*$0123456789\r\n\r\n-xGET \"'\\";
         int refused = 0;

@@ -39,9 +39,9 @@ class ProtocolSimulationTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("release")
     void fresh_seeds_break_no_invariant() {
-        long first = System.nanoTime() >>> 10;
+        long first = Long.getLong("foreshard.test.seed", System.nanoTime() >>> 10);
         assertHolds(new Campaign(first, FRESH_SEEDS, Optional.empty(), NOWHERE).run());
     }
 
