@@ -94,12 +94,17 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Which JUnit tags run. Without a profile everything does, except what is for scripts/soak. -->
-    <unit.groups.excluded></unit.groups.excluded>
-    <test.groups></test.groups>
+    <!-- Which JUnit tags run, and which list in scripts/programs they need. Without a profile, the first two tiers run. -->
+    <test.tier>second</test.tier>
+    <unit.groups>!release</unit.groups>
+    <test.groups>!release</test.groups>
     <test.groups.excluded>soak</test.groups.excluded>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>
+    <!-- The profiles that need no check of the installed programs set another phase. -->
+    <check-programs.phase>pre-integration-test</check-programs.phase>
+    <!-- scripts/test lets static analysis compile into another folder, beside the running tests. -->
+    <build.folder>target</build.folder>
     <!-- Integration tests mostly wait for servers, so two JVMs run their classes side by side. Modules that start whole stacks set 1. -->
     <integration.forks>2</integration.forks>
     <!-- scripts/test runs several Mavens at a time, and each writes its reports into a folder of this name. -->
@@ -214,6 +219,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${build.folder}</directory>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -246,6 +252,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.0</version></plugin>
         <plugin><groupId>io.github.git-commit-id</groupId><artifactId>git-commit-id-maven-plugin</artifactId><version>9.0.2</version></plugin>
         <plugin><groupId>org.apache.avro</groupId><artifactId>avro-maven-plugin</artifactId><version>${avro.version}</version></plugin>
@@ -268,6 +275,32 @@
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The root is built first, so "verify" names all missing servers once, before it compiles anything. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>check-programs</id>
+            <phase>${check-programs.phase}</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target xmlns:unless="ant:unless">
+                <condition property="skipped">
+                  <or><istrue value="${skipTests}"/><istrue value="${skipITs}"/><istrue value="${maven.test.skip}"/></or>
+                </condition>
+                <exec unless:set="skipped" executable="${project.basedir}/scripts/test-programs" outputproperty="advice" resultproperty="status">
+                  <arg line="check ${test.tier}"/>
+                </exec>
+                <fail unless:set="skipped" message="${advice}">
+                  <condition><isfailure code="${status}"/></condition>
+                </fail>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -316,7 +349,7 @@
           <reportsDirectory>${project.build.directory}/surefire-reports/${test.job}</reportsDirectory>
           <skipTests>${skipUnitTests}</skipTests>
           <excludes><exclude>**/*IT.java</exclude></excludes>
-          <excludedGroups>${unit.groups.excluded}</excludedGroups>
+          <groups>${unit.groups}</groups>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = ${unit.timeout}
@@ -358,9 +391,9 @@
   <profiles>
     <profile>
       <!-- The format check, and Error Prone and NullAway with warnings as errors. They run inside Maven's JVM, which .mvn/jvm.config
-           opens for them. -Dquick leaves them out. -->
+           opens for them. -Dquick leaves them out, and so does a JDK after 21, whose compiler they do not support. -->
       <id>static-analysis</id>
-      <activation><property><name>!quick</name></property></activation>
+      <activation><jdk>[17,22)</jdk><property><name>!quick</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -409,6 +442,7 @@
         <license.skipAddThirdParty>true</license.skipAddThirdParty>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <avro.phase>none</avro.phase>
+        <check-programs.phase>none</check-programs.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -421,17 +455,74 @@
       </build>
     </profile>
     <profile>
-      <!-- What scripts/test runs unless it is asked for all: unit tests that are not "slow" and need no further "tools",
-           and "essential" integration tests. -->
+      <!-- scripts/test makes a folder of links for each list in scripts/programs, and the tests find no other program. -->
+      <id>admitted-programs</id>
+      <activation><property><name>test.programs</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <PATH>${test.programs}/unit</PATH>
+                <FORESHARD_TEST_PROGRAMS>${test.programs}/unit</FORESHARD_TEST_PROGRAMS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <PATH>${test.programs}/${test.tier}</PATH>
+                <FORESHARD_TEST_PROGRAMS>${test.programs}/${test.tier}</FORESHARD_TEST_PROGRAMS>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A test that is named runs whatever its tier, and only the servers are checked for it. The profiles below take precedence. -->
+      <id>named-integration-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <test.tier>first</test.tier>
+        <test.groups></test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- This is the first tier, which scripts/test runs without options. -->
       <id>essential</id>
       <properties>
-        <unit.groups.excluded>slow,tools</unit.groups.excluded>
+        <test.tier>first</test.tier>
+        <unit.groups>!slow &amp; !release</unit.groups>
         <test.groups>essential</test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Continuous integration adds these tests to the first tier. -->
+      <id>second-tier</id>
+      <properties>
+        <test.tier>second</test.tier>
+        <unit.groups>slow &amp; !release</unit.groups>
+        <test.groups>!essential &amp; !release</test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- These tests run before a release. The random ones run a second time, and scripts/test gives them a fresh seed. -->
+      <id>release-tier</id>
+      <properties>
+        <test.tier>release</test.tier>
+        <unit.groups>release | random</unit.groups>
+        <test.groups>release | random</test.groups>
       </properties>
     </profile>
     <profile>
       <id>soak</id>
       <properties>
+        <check-programs.phase>none</check-programs.phase>
         <test.timeouts>disabled</test.timeouts>
         <test.groups>soak</test.groups>
         <test.groups.excluded></test.groups.excluded>

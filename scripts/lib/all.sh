@@ -8,5 +8,7 @@ lib=$(dirname "${BASH_SOURCE[0]}")
 . "$lib/java.sh"
 # shellcheck source=packages.sh
 . "$lib/packages.sh"
+# shellcheck source=programs.sh
+. "$lib/programs.sh"
 # shellcheck source=build.sh
 . "$lib/build.sh"

@@ -35,16 +35,6 @@ java_version() {
     "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
 }
 
-java_package() {
-    if apt-cache policy openjdk-17-jdk-headless 2>/dev/null | grep -q 'Candidate: [0-9]'; then
-        echo openjdk-17-jdk-headless
-    elif apt-cache policy openjdk-21-jdk-headless 2>/dev/null | grep -q 'Candidate: [0-9]'; then
-        echo openjdk-21-jdk-headless
-    else
-        echo openjdk-17-jdk-headless
-    fi
-}
-
 # Sets JAVA_HOME for this shell and its children.
 use_java() {
     JAVA_HOME=$(find_java) || fail "no JDK 17 or later found; set JAVA_HOME, or on Debian and Ubuntu run: apt-get install openjdk-17-jdk-headless"

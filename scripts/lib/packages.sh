@@ -1,69 +1,34 @@
 # Installs what a bare Debian or Ubuntu machine lacks, and says what. To be sourced after common.sh.
 # shellcheck shell=bash
 
+# shellcheck disable=SC2154
+rsyslog_folder=$project/target/rsyslog
+
 # Whether a program is on the PATH or where Debian keeps those that are not.
 has_program() {
     command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/sbin/$1" ]
 }
 
-has_postgres() {
-    local program
-    for program in /usr/lib/postgresql/*/bin/postgres; do
-        [ -x "$program" ] && return 0
-    done
-    has_program postgres
-}
-
 # The packages that are missing to build, one a line.
 missing_to_build() {
-    find_java >/dev/null || java_package
+    find_java >/dev/null || first_available openjdk-17-jdk-headless openjdk-21-jdk-headless
     has_program flock || echo util-linux
     has_program ps || echo procps
     # The Maven wrapper loads Maven with one of them.
     has_program mvn || has_program curl || has_program wget || echo curl
 }
 
-# The packages that are missing to run a stack, one a line.
-missing_to_run() {
-    has_program etcd || echo etcd-server
-    has_program redis-server || echo redis-server
-    { has_program redis-cli && has_program redis-benchmark; } || echo redis-tools
-    has_postgres || echo postgresql
-    { has_program setpriv && has_program taskset; } || echo util-linux
-}
-
-# What scripts/test --all needs beyond a stack: scripts are linted, a client suite is in JavaScript, partitions may be behind a pooler, a web server writes access logs,
-# Prometheus checks the alerts, and a browser shows the console.
-missing_to_test() {
-    has_program shellcheck || echo shellcheck
-    has_program pgbouncer || echo pgbouncer
-    has_program nginx || echo nginx-light
-    has_program haproxy || echo haproxy
-    has_program systemd-analyze || echo systemd
-    has_program kcat || echo kcat
-    has_program jq || echo jq
-    has_program node || echo nodejs
-    has_program npm || echo npm
-    missing_frameworks
-    has_program promtool || promtool_package
-    has_browser || ! is_debian || echo chromium
-}
-
-# Debian has neither Helm nor Kubernetes' API server. Where micromamba is installed, they come from conda-forge into target/tools. Fails if they are not to be had.
-find_deployment_tools() {
-    local folder=$project/target/tools
-    PATH+=:$folder/bin
-    has_program helm && has_program kube-apiserver && has_program kubectl && has_program actionlint && return
-    has_program micromamba || return
-    say "Installing into $folder: Helm, Kubernetes and actionlint"
-    micromamba create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge kubernetes-helm kubernetes-server kubernetes-client actionlint \
-        || fail "micromamba could not install them"
-}
-
-# Newer releases of Debian and Ubuntu have a package for promtool alone.
-promtool_package() {
-    [ -n "$(apt-cache pkgnames prometheus 2>/dev/null)" ] || as_root apt-get -qq update >&2
-    if is_available promtool; then echo promtool; else echo prometheus; fi
+# first_available PACKAGE...: prints the first of these that this release of Debian or Ubuntu offers, or else the last.
+first_available() {
+    local package
+    # A new container has no lists of packages yet.
+    if command -v apt-get >/dev/null && ! is_available "$@"; then
+        as_root apt-get -qq update >&2
+    fi
+    for package in "$@"; do
+        ! is_available "$package" || break
+    done
+    echo "$package"
 }
 
 # The tests of the console look for the same programs.
@@ -76,16 +41,6 @@ is_debian() {
     ! grep -qi ubuntu /etc/os-release 2>/dev/null
 }
 
-# The libraries that FrameworksIT runs against the sidecar, and those of examples/forwarding and clients/middleware.
-missing_frameworks() {
-    local package
-    for package in python3-django python3-django-redis python3-redis python3-limits ruby-actionpack ruby-activesupport ruby-redis \
-        python3-flask python3-waitress python3-psycopg2 ruby-activerecord ruby-pg ruby-webrick \
-        php-cli php-redis php-illuminate-cache php-illuminate-redis php-illuminate-session; do
-        is_installed "$package" || echo "$package"
-    done
-}
-
 is_installed() {
     dpkg-query -W -f '${Status}' "$1" 2>/dev/null | grep -q 'ok installed'
 }
@@ -93,8 +48,7 @@ is_installed() {
 # The tests get a copy of rsyslog in target/rsyslog, and only its libraries are installed. The package itself would remove another logger, start at the
 # next boot, and on Ubuntu be confined to the system's own configuration and logs.
 unpack_rsyslog() {
-    local folder=$project/target/rsyslog package
-    ! "$folder/usr/sbin/rsyslogd" -v >/dev/null 2>&1 || return 0
+    local folder=$rsyslog_folder package
     command -v apt-get >/dev/null || fail "please put rsyslog with its Kafka module into $folder, laid out as in Debian's packages"
     say "Unpacking into $folder: rsyslog rsyslog-kafka"
     rm -rf "$folder" "$folder.new"
@@ -130,8 +84,9 @@ missing_to_try() {
     has_program jq || ! is_available jq || echo jq
 }
 
+# Returns whether apt offers any of these packages.
 is_available() {
-    apt-cache policy "$1" 2>/dev/null | grep -q 'Candidate: [0-9]'
+    [[ $(LC_ALL=C apt-cache policy "$@" 2>/dev/null) =~ Candidate:\ [0-9] ]]
 }
 
 # Installs the packages named, if any; services that they bring are not started: we run our own on free ports.
@@ -177,17 +132,6 @@ without_services() {
 install_missing_to_build() {
     # shellcheck disable=SC2046
     install_packages $(missing_to_build | sort -u)
-}
-
-install_missing_to_run() {
-    # shellcheck disable=SC2046
-    install_packages $(missing_to_run | sort -u)
-}
-
-install_missing_to_test() {
-    # shellcheck disable=SC2046
-    install_packages $(missing_to_test | sort -u)
-    unpack_rsyslog
 }
 
 # After install_missing_to_run, which knows by then what there is.

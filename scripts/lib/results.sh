@@ -1,15 +1,16 @@
 # Condenses the logs and reports of scripts/test. To be sourced after all.sh.
 # shellcheck shell=bash
 
-# Each job, which is one run of Maven, has a log here.
+# Each job is one run of Maven. Its name has the form TIER/NAME, and its log is here.
 # shellcheck disable=SC2154
 logs=$project/target/test-logs
 failed_jobs=()
 
+# forget_results TIER
 forget_results() {
-    in_modules target/surefire-reports target/failsafe-reports | xargs -r -d '\n' rm -rf
-    rm -rf "$logs"
-    mkdir -p "$logs"
+    in_modules "target/surefire-reports/$1" "target/failsafe-reports/$1" | xargs -r -d '\n' rm -rf
+    rm -rf "${logs:?}/$1"
+    mkdir -p "$logs/$1"
 }
 
 record_failure() {
@@ -27,9 +28,9 @@ show_failed_tests() {
     }' >&2
 }
 
-# reports [JOB]: lists the reports of this job, or of all jobs.
+# reports NAME...: lists the reports of these jobs or tiers.
 reports() {
-    in_modules "target/surefire-reports/${1:-}" "target/failsafe-reports/${1:-}" | xargs -r -d '\n' -I{} find {} -name 'TEST-*.xml'
+    in_modules "${@/#/target/surefire-reports/}" "${@/#/target/failsafe-reports/}" | xargs -r -d '\n' -I{} find {} -name 'TEST-*.xml'
 }
 
 # Reads names of reports and prints, for each: module, class, tests, failures with errors, skipped tests, seconds.
@@ -51,8 +52,8 @@ read_reports() {
 show_modules() {
     local kind=integration
     case $1 in
-        unit) kind=unit ;;
-        stacks) kind=stack ;;
+        */unit) kind=unit ;;
+        */stacks) kind=stack ;;
     esac
     reports "$1" | read_reports | awk -v kind="$kind" '
         { tests[$1] += $3; failed[$1] += $4; seconds[$1] += $6 }
@@ -72,10 +73,15 @@ show_errors() {
         !seen[$0]++ && shown++ < 40 { print "  " substr($0, 1, 300) }' "$logs/$1.log"
 }
 
-# Prints the slowest classes, the failures and the totals, and ends the script.
+# keep_times TIER: writes the seconds of each class beside the logs, the slowest first.
+keep_times() {
+    reports "$1" | read_reports | sort -k6,6rn | awk '{ printf "%.1f\t%s\t%s\n", $6, $1, $2 }' >"$logs/$1/times.tsv"
+}
+
+# finish TIER...: prints the slowest classes, the failures and the totals, and ends the script.
 finish() {
     local results job
-    results=$(reports | read_reports)
+    results=$(reports "$@" | read_reports)
     [ -z "$results" ] || sort -k6,6rn <<<"$results" | awk 'NR == 1 { print "\nThe slowest test classes:" } NR <= 10 { printf "%6d s  %s\n", $6, $2 }'
     for job in "${failed_jobs[@]}"; do
         show_errors "$job"

@@ -44,6 +44,7 @@ import redis.clients.jedis.util.SafeEncoder;
 @Tag("stack")
 @Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class ChartIT {
 
     private static final Await SOON = Await.atMost(Duration.ofMinutes(4)).everyMillis(250);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The chart, the units and the workflow are checked by the tools of the systems that they are for. */
+@Tag("release")
 class DeploymentFilesIT {
 
     private static final String EVERYTHING =

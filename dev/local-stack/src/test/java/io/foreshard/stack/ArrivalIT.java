@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** A customer turns up in a region that has none of their items, and the distance is real. */
+@Tag("release")
 class ArrivalIT {
 
     private static final Region HOME = new Region("eu-west");

@@ -11,11 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds and runs installed programs; a missing one is named together with the Debian package that brings it. */
+/**
+ * Finds and runs installed programs; a missing one is named together with the Debian package that brings it. Under {@code scripts/test}, it finds only
+ * the programs that the running tier lists in {@code scripts/programs}, so that no test can rely on what one machine happens to have.
+ */
 public final class Programs {
 
     private static final Path POSTGRES_VERSIONS = Path.of("/usr/lib/postgresql");
     private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin";
+
+    /** The folder with a link for each program of the running tier. It has the name of the tier's list. */
+    private static final Optional<Path> ADMITTED =
+            Optional.ofNullable(System.getenv("FORESHARD_TEST_PROGRAMS")).map(Path::of);
 
     private Programs() {}
 
@@ -46,11 +53,12 @@ public final class Programs {
     }
 
     /**
-     * A program on the PATH or in the system's own folders.
+     * Returns a program on the PATH, in the system's own folders, or at an absolute path.
      *
      * @throws ServerException naming the package if it is not installed
      */
     public static Path require(String program, String debianPackage) {
+        requireAdmitted(program, debianPackage);
         return find(program)
                 .orElseThrow(() -> new ServerException(
                         Reason.MISSING_BINARY,
@@ -60,10 +68,13 @@ public final class Programs {
 
     /** A program on the PATH or in the system's own folders, if it exists. */
     public static Optional<Path> find(String program) {
+        if (!isAdmitted(program)) {
+            return Optional.empty();
+        }
         String path = System.getenv().getOrDefault("PATH", "") + ":" + SYSTEM_PATH;
         return Stream.of(path.split(":"))
                 .filter(folder -> !folder.isEmpty())
-                .map(folder -> Path.of(folder, program))
+                .map(folder -> Path.of(folder).resolve(program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
@@ -74,6 +85,7 @@ public final class Programs {
      * @throws ServerException naming the package if PostgreSQL is not installed
      */
     public static Path requirePostgres(String program) {
+        requireAdmitted(program, "postgresql");
         String chosen = System.getenv("FORESHARD_POSTGRES_BIN");
         if (chosen != null && !chosen.isEmpty()) {
             return Optional.of(Path.of(chosen, program))
@@ -90,5 +102,23 @@ public final class Programs {
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseGet(() -> require(program, "postgresql"));
+    }
+
+    private static boolean isAdmitted(String program) {
+        return ADMITTED.map(
+                        folder -> Files.exists(folder.resolve(Path.of(program).getFileName())))
+                .orElse(true);
+    }
+
+    private static void requireAdmitted(String program, String debianPackage) {
+        if (!isAdmitted(program)) {
+            throw new ServerException(
+                    Reason.MISSING_BINARY,
+                    "the program '%s' of the package %s is not in scripts/programs/%s.txt; list it there, or move the test to a tier that has it"
+                            .formatted(
+                                    program,
+                                    debianPackage,
+                                    ADMITTED.orElseThrow().getFileName()));
+        }
     }
 }

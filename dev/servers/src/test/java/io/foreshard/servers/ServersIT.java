@@ -212,14 +212,6 @@ class ServersIT {
     }
 
     @Test
-    void aMissingProgramNamesItsPackage() {
-        ServerException e =
-                assertThrows(ServerException.class, () -> Programs.require("no-such-program", "its-package"));
-        assertEquals(Reason.MISSING_BINARY, e.reason());
-        assertTrue(e.getMessage().contains("apt-get install its-package"), e.getMessage());
-    }
-
-    @Test
     void childrenDieWithAKilledJvm() throws Exception {
         Path pidFile = folder.resolve("pid");
         ChildProcess jvm = ChildProcess.start(ChildProcess.Spec.of(

@@ -328,7 +328,10 @@ class ForwardingIT {
         ChildProcess.run(
                 ChildProcess.Spec.of(
                                 "job",
-                                List.of("/usr/bin/python3", job.toString()),
+                                List.of(
+                                        Programs.require("/usr/bin/python3", "python3")
+                                                .toString(),
+                                        job.toString()),
                                 folder.resolve("."),
                                 folder.resolve("job.log"))
                         .withEnvironment(Map.of(

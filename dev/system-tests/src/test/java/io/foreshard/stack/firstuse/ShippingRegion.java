@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.Region;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.NginxServer;
+import io.foreshard.servers.Programs;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Release;
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class ShippingRegion implements AutoCloseable {
 
     static final Path EXAMPLE = Release.CURRENT.project().resolve("examples/shipping");
 
-    /** {@code scripts/test --all} unpacks Debian's packages here, so that the machine keeps its own logger. */
+    /** {@code scripts/test --release} unpacks Debian's packages here, so that the machine keeps its own logger. */
     private static final Path RSYSLOG = Release.CURRENT.project().resolve("target/rsyslog");
 
     private final NginxServer nginx;
@@ -45,13 +46,20 @@ final class ShippingRegion implements AutoCloseable {
 
     private static List<String> command() throws IOException {
         Path program = RSYSLOG.resolve("usr/sbin/rsyslogd");
-        assertTrue(Files.isExecutable(program), program + " is missing; scripts/test --all puts it there");
+        assertTrue(Files.isExecutable(program), program + " is missing; scripts/test --release puts it there");
         try (Stream<Path> files = Files.walk(RSYSLOG)) {
             Path module = files.filter(file -> file.endsWith("omkafka.so"))
                     .findFirst()
                     .orElseThrow();
             String configuration = EXAMPLE.resolve("rsyslog.conf").toString();
-            return List.of(program.toString(), "-n", "-iNONE", "-f", configuration, "-M", module.getParent() + "/");
+            return List.of(
+                    Programs.require(program.toString(), "rsyslog").toString(),
+                    "-n",
+                    "-iNONE",
+                    "-f",
+                    configuration,
+                    "-M",
+                    module.getParent() + "/");
         }
     }
 

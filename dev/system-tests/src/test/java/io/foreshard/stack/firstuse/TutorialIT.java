@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * day, and "…" on the page stands for any text.
  */
 @Tag("stack")
+@Tag("release")
 class TutorialIT {
 
     private static final Path PROJECT = Release.CURRENT.project();

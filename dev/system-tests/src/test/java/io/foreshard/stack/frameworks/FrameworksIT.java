@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.Region;
+import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.LocalStack;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cache.Cache;
 import org.springframework.mock.web.MockHttpServletResponse;
@@ -46,6 +48,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
  * <p>Any error fails a scenario. The time limits of the sidecar, Rails and redis-semaphore are raised, because their defaults of one to ten
  * seconds would measure the machine, on which a whole stack and another test share two cores. All other settings of the libraries are their defaults.
  */
+@Tag("release")
 class FrameworksIT {
 
     private static final Region US = new Region("us-east");
@@ -151,22 +154,22 @@ class FrameworksIT {
     /** Debian's packages are installed for Debian's own interpreters, which need not be the first on the PATH. */
     @Test
     void django_with_a_lock_and_a_rate_limiter() throws Exception {
-        run("/usr/bin/python3", "django_app.py");
+        run(Programs.require("/usr/bin/python3", "python3"), "django_app.py");
     }
 
     @Test
     void laravel() throws Exception {
-        run("/usr/bin/php", "laravel_app.php");
+        run(Programs.require("/usr/bin/php", "php-cli"), "laravel_app.php");
     }
 
     @Test
     void rails() throws Exception {
-        run("/usr/bin/ruby", "rails_app.rb");
+        run(Programs.require("/usr/bin/ruby", "ruby"), "rails_app.rb");
     }
 
     @Test
     void connect_redis_with_a_lock_and_a_rate_limiter() throws Exception {
-        run("node", "node_app.mjs");
+        run(Programs.require("node", "nodejs"), "node_app.mjs");
     }
 
     private static Process start(String... command) throws IOException {
@@ -176,9 +179,12 @@ class FrameworksIT {
                 .start();
     }
 
-    private static void run(String interpreter, String program) throws IOException, InterruptedException {
+    private static void run(Path interpreter, String program) throws IOException, InterruptedException {
         Process process = start(
-                interpreter, program, Integer.toString(stack.sidecarPort(US)), Integer.toString(stack.sidecarPort(EU)));
+                interpreter.toString(),
+                program,
+                Integer.toString(stack.sidecarPort(US)),
+                Integer.toString(stack.sidecarPort(EU)));
         List<String> output = new ArrayList<>();
         try (BufferedReader lines = process.inputReader(UTF_8);
                 Writer input = process.outputWriter(UTF_8)) {

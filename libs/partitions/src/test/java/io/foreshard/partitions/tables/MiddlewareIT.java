@@ -7,6 +7,7 @@ import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.HealthCheck;
 import io.foreshard.servers.HealthChecks;
 import io.foreshard.servers.PortLease;
+import io.foreshard.servers.Programs;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class MiddlewareIT {
     private static final String MIDDLEWARE =
             Path.of("../../clients/middleware").toAbsolutePath().toString();
@@ -46,8 +49,9 @@ class MiddlewareIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"/usr/bin/python3, shop.py", "/usr/bin/ruby, shop.rb", "node, shop.js"})
-    void namesEntersAndSignsUp(String interpreter, String shop, @TempDir Path folder) throws Exception {
+    @CsvSource({"/usr/bin/python3, python3, shop.py", "/usr/bin/ruby, ruby, shop.rb", "node, nodejs, shop.js"})
+    void namesEntersAndSignsUp(String interpreter, String debianPackage, String shop, @TempDir Path folder)
+            throws Exception {
         new SchemaCase(regions).run("""
                 users
                 --! group id users
@@ -57,7 +61,7 @@ class MiddlewareIT {
                 --! install
                 """);
         try (PortLease lease = PortLease.take();
-                ChildProcess process = start(interpreter, shop, folder, lease.port())) {
+                ChildProcess process = start(interpreter, debianPackage, shop, folder, lease.port())) {
             HealthCheck answers = () -> HealthChecks.status(port, "/") == 200;
             answers.await(shop, process, Duration.ofMinutes(2));
             assertThatValuesAreHandedToTheProxy();
@@ -106,7 +110,8 @@ class MiddlewareIT {
         assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"));
     }
 
-    private ChildProcess start(String interpreter, String shop, Path folder, int ownPort) throws Exception {
+    private ChildProcess start(String interpreter, String debianPackage, String shop, Path folder, int ownPort)
+            throws Exception {
         port = ownPort;
         Files.writeString(folder.resolve(shop), Scripts.resource("middleware/" + shop));
         if (interpreter.equals("node")) {
@@ -120,7 +125,7 @@ class MiddlewareIT {
             assertEquals(0, npm.waitFor(), said);
         }
         List<String> command = List.of(
-                interpreter,
+                Programs.require(interpreter, debianPackage).toString(),
                 shop,
                 Integer.toString(port),
                 Integer.toString(regions.server(TwoRegions.A).port()));
