@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -125,11 +127,13 @@ interface ConcurrencyContract extends StoreFixture {
         ShardMap map = new ShardMap(new At(here(), 1));
         AtomicLong acknowledged = new AtomicLong();
         AtomicBoolean moving = new AtomicBoolean(true);
+        CountDownLatch writing = new CountDownLatch(1);
         List<Callable<Void>> threads = new ArrayList<>();
         for (int writer = 0; writer < WRITERS; writer++) {
             threads.add(() -> {
                 while (moving.get()) {
                     acknowledged.addAndGet(increment(map, item, moving));
+                    writing.countDown();
                     LockSupport.parkNanos(BETWEEN_WRITES_NANOS);
                 }
                 return null;
@@ -137,6 +141,7 @@ interface ConcurrencyContract extends StoreFixture {
         }
         threads.add(() -> {
             try {
+                assertTrue(writing.await(MAX_NANOS, TimeUnit.NANOSECONDS));
                 for (int round = 0; round < 12; round++) {
                     moveOrAbort(map, item, acknowledged, round % 3 == 2);
                 }

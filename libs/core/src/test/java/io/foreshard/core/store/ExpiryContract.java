@@ -2,10 +2,8 @@ package io.foreshard.core.store;
 
 import static io.foreshard.core.store.StoreFixture.accepted;
 import static io.foreshard.core.store.StoreFixture.answer;
-import static io.foreshard.core.store.StoreFixture.answered;
 import static io.foreshard.core.store.StoreFixture.finishMove;
 import static io.foreshard.core.store.StoreFixture.moveUpToCommit;
-import static io.foreshard.core.store.StoreFixture.operation;
 import static io.foreshard.core.store.StoreFixture.put;
 import static io.foreshard.core.store.StoreFixture.snapshot;
 import static io.foreshard.core.store.StoreFixture.text;
@@ -14,10 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
-import io.foreshard.core.store.Mutation.Condition;
 import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.Mutation.HashPut;
-import io.foreshard.core.store.Mutation.Put;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,26 +28,6 @@ interface ExpiryContract extends StoreFixture {
         do {
             cursor = store.eraseExpired(cursor, 50).next();
         } while (!cursor.equals(PartitionStore.ItemPage.END));
-    }
-
-    private void awaitExpiry(ItemId item) throws InterruptedException {
-        while (answered(here().read(item, 1)).value().isPresent()) {
-            Thread.sleep(5);
-        }
-    }
-
-    /** Returns the operation that wrote it. On a busy machine a short time to live may end before the write, which then stores nothing. */
-    private OperationId writeExpired(ItemId item, ItemValue value) throws InterruptedException {
-        for (long millis = 20; ; millis *= 2) {
-            OperationId operation = operation();
-            Mutation put = new Put(value, new Expiry.After(millis), Condition.ALWAYS, false);
-            if (accepted(here().apply(item, 1, operation, put))
-                    .expiresAtMillis()
-                    .isPresent()) {
-                awaitExpiry(item);
-                return operation;
-            }
-        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.foreshard.core.store;
 import static io.foreshard.core.store.StoreFixture.done;
 import static io.foreshard.core.store.StoreFixture.move;
 import static io.foreshard.core.store.StoreFixture.put;
+import static io.foreshard.core.store.StoreFixture.text;
 import static io.foreshard.core.store.StoreFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Mutation.Delete;
-import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import java.util.HashMap;
@@ -66,8 +66,7 @@ interface ListingContract extends StoreFixture {
         write(here(), moved, 1, put("one"));
         write(here(), deleted, 1, put("two"));
         write(here(), deleted, 1, new Delete(false));
-        write(here(), expired, 1, put("three", new Expiry.After(300)));
-        Thread.sleep(350);
+        writeExpired(expired, text("three"));
         Fence fence = new Fence(attempt(), 1);
         move(here(), there(), moved, fence);
 

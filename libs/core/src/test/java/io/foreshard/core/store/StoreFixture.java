@@ -47,6 +47,26 @@ public interface StoreFixture {
         return new ItemId(customerAt(home), "item");
     }
 
+    private void awaitExpiry(ItemId item) throws InterruptedException {
+        while (answered(here().read(item, 1)).value().isPresent()) {
+            Thread.sleep(5);
+        }
+    }
+
+    /** Returns the operation that wrote it. On a busy machine a short time to live may end before the write, which then stores nothing. */
+    default OperationId writeExpired(ItemId item, ItemValue value) throws InterruptedException {
+        for (long millis = 20; ; millis *= 2) {
+            OperationId operation = operation();
+            Mutation put = new Put(value, new Expiry.After(millis), Condition.ALWAYS, false);
+            if (accepted(here().apply(item, 1, operation, put))
+                    .expiresAtMillis()
+                    .isPresent()) {
+                awaitExpiry(item);
+                return operation;
+            }
+        }
+    }
+
     /** An epoch above every one before. */
     default long attempt() {
         return COUNTER.incrementAndGet();

@@ -228,23 +228,24 @@ interface WriteContract extends StoreFixture {
     @Test
     default void anItemIsAbsentOnceItsExpiryIsReached() throws InterruptedException {
         ItemId item = itemAt(HERE);
-        long expiry = System.currentTimeMillis() + 400;
+        long expiry = System.currentTimeMillis() + 3_600_000;
         write(here(), item, 1, new Add(41));
         assertEquals(
                 OptionalLong.of(expiry),
                 write(here(), item, 1, new Expire(new Expiry.At(expiry), false)).expiresAtMillis());
         assertEquals(OptionalLong.of(expiry), answered(here().read(item, 1)).expiresAtMillis());
         assertEquals(1, here().list(item.customerId(), Optional.empty(), 10).size());
+        write(here(), item, 1, new Expire(new Expiry.At(System.currentTimeMillis() + 400), false));
         Thread.sleep(500);
         assertEquals(
-                new ReadOutcome.Answered(Optional.empty(), 2, OptionalLong.empty(), OptionalLong.empty()),
+                new ReadOutcome.Answered(Optional.empty(), 3, OptionalLong.empty(), OptionalLong.empty()),
                 here().read(item, 1));
         assertEquals(List.of(), here().list(item.customerId(), Optional.empty(), 10));
         assertEquals(
-                new WriteOutcome.Accepted(new Reply.NotPerformed(), 2, OptionalLong.empty(), false),
+                new WriteOutcome.Accepted(new Reply.NotPerformed(), 3, OptionalLong.empty(), false),
                 here().apply(item, 1, operation(), new Delete(false)));
         assertEquals(
-                new WriteOutcome.Accepted(new Reply.Amount(1), 3, OptionalLong.empty(), false),
+                new WriteOutcome.Accepted(new Reply.Amount(1), 4, OptionalLong.empty(), false),
                 here().apply(item, 1, operation(), new Add(1)));
     }
 
@@ -282,9 +283,11 @@ interface WriteContract extends StoreFixture {
     @Test
     default void anItemIsAbsentOnceItsTimeToLiveIsOver() throws InterruptedException {
         ItemId item = itemAt(HERE);
+        ItemId lasting = itemAt(HERE);
         write(here(), item, 1, put("v", new Expiry.After(200)));
-        assertEquals(Optional.of(text("v")), answered(here().read(item, 1)).value());
+        write(here(), lasting, 1, put("v", new Expiry.After(200_000)));
         Thread.sleep(300);
+        assertEquals(Optional.of(text("v")), answered(here().read(lasting, 1)).value());
         assertEquals(Optional.empty(), answered(here().read(item, 1)).value());
     }
 
