@@ -1,6 +1,7 @@
 package io.foreshard.partitions.calls;
 
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.UncaughtErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     private final Function<List<C>, List<R>> sender;
     private final int maxBatch;
     private final Supplier<RuntimeException> overloaded;
+    private final Ticker ticker;
     private final ThreadPoolExecutor threads;
     private final PriorityBlockingQueue<Waiting<C, R>> waiting = new PriorityBlockingQueue<>();
     private final AtomicLong calls = new AtomicLong();
@@ -76,6 +78,17 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             int connections,
             Function<List<C>, List<R>> sender,
             Supplier<RuntimeException> overloaded) {
+        this(server, maxBatch, connections, sender, overloaded, Ticker.SYSTEM);
+    }
+
+    BatchQueue(
+            String server,
+            int maxBatch,
+            int connections,
+            Function<List<C>, List<R>> sender,
+            Supplier<RuntimeException> overloaded,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.sender = sender;
         this.maxBatch = maxBatch;
         this.overloaded = overloaded;
@@ -102,7 +115,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             answer.completeExceptionally(overloaded.get());
             return answer;
         }
-        waiting.add(new Waiting<>(call, urgent, calls.incrementAndGet(), System.nanoTime(), answer));
+        waiting.add(new Waiting<>(call, urgent, calls.incrementAndGet(), ticker.nanos(), answer));
         if ((lingers && waiting.size() < maxBatch) || waitingTasks() >= threads.getCorePoolSize()) {
             return answer; // those that are about to look will find it
         }
@@ -138,7 +151,7 @@ public final class BatchQueue<C, R> implements AutoCloseable {
     /** Waits until the next batch may leave. Returns false if another thread does. */
     private synchronized boolean awaitTurn() {
         while (isWorthWaiting()) {
-            long left = sentNanos + LINGER_NANOS - System.nanoTime();
+            long left = sentNanos + LINGER_NANOS - ticker.nanos();
             if (left <= 0) {
                 break;
             }
@@ -171,13 +184,13 @@ public final class BatchQueue<C, R> implements AutoCloseable {
             waiting.drainTo(batch, maxBatch);
             patientBatches += urgent ? 0 : 1;
             callsUnderWay += batch.size();
-            sentNanos = System.nanoTime();
+            sentNanos = ticker.nanos();
         }
         return new Batch<>(batch, urgent);
     }
 
     private void send(List<Waiting<C, R>> batch) {
-        long now = System.nanoTime();
+        long now = ticker.nanos();
         // The caller has given up or asks again: a server that was unavailable gets nothing twice.
         batch.removeIf(call ->
                 now - call.sinceNanos() > MAX_WAIT_NANOS && call.answer().completeExceptionally(overloaded.get()));

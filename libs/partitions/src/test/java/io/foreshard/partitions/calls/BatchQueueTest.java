@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -19,13 +23,16 @@ class BatchQueueTest {
 
     private static final int CONNECTIONS = 4;
 
+    private final AtomicLong nanos = new AtomicLong();
+    private final Semaphore copying = new Semaphore(0);
     private final CountDownLatch copied = new CountDownLatch(1);
-    private final BatchQueue<String, String> single =
-            new BatchQueue<>("test", 1, CONNECTIONS, this::send, () -> new IllegalStateException("overloaded"));
+    private final BatchQueue<String, String> single = new BatchQueue<>(
+            "test", 1, CONNECTIONS, this::send, () -> new IllegalStateException("overloaded"), nanos::get);
 
     /** A copy takes until the end of the test allows it; everything else is answered immediately. */
     private List<String> send(List<String> calls) {
         if (calls.contains("copy")) {
+            copying.release();
             try {
                 copied.await();
             } catch (InterruptedException e) {
@@ -44,7 +51,7 @@ class BatchQueueTest {
     @Test
     void anUrgentCallDoesNotWaitForTheCopiesOfOthers() throws Exception {
         List<CompletableFuture<String>> copies = copies();
-        assertEquals("freeze", single.call("freeze", true).get(2, TimeUnit.SECONDS));
+        assertEquals("freeze", single.call("freeze", true).get(60, TimeUnit.SECONDS));
         assertFalse(copies.stream().anyMatch(CompletableFuture::isDone));
     }
 
@@ -53,7 +60,7 @@ class BatchQueueTest {
         List<CompletableFuture<String>> copies = copies();
         copied.countDown();
         for (CompletableFuture<String> copy : copies) {
-            assertEquals("copy", copy.get(2, TimeUnit.SECONDS));
+            assertEquals("copy", copy.get(60, TimeUnit.SECONDS));
         }
     }
 
@@ -65,7 +72,7 @@ class BatchQueueTest {
         assertTrue(single.waitingTasks() <= CONNECTIONS, () -> single.waitingTasks() + " tasks");
         copied.countDown();
         for (CompletableFuture<String> call : calls) {
-            assertEquals("copy", call.get(2, TimeUnit.SECONDS));
+            assertEquals("copy", call.get(60, TimeUnit.SECONDS));
         }
     }
 
@@ -77,19 +84,21 @@ class BatchQueueTest {
             sizes.add(batch.size());
             return send(batch);
         };
-        try (var shared = new BatchQueue<>("test", 64, 2 * calls, server, IllegalStateException::new)) {
-            long begin = System.nanoTime();
+        try (var shared = new BatchQueue<>("test", 64, 2 * calls, server, IllegalStateException::new, nanos::get)) {
             for (int i = 0; i < calls; i++) {
                 var unused = shared.call("copy", true);
                 LockSupport.parkNanos(500_000);
             }
-            // None is answered, and all leave nevertheless.
-            while (sizes.stream().mapToInt(size -> size).sum() < calls) {
-                assertTrue(System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(30), sizes::toString);
-                TimeUnit.MILLISECONDS.sleep(1);
+            // The queue's lock keeps the time from passing while a batch is being taken.
+            synchronized (shared) {
+                nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
             }
-            long lingers = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) / 10;
-            assertTrue(sizes.size() <= 8 + lingers, sizes::toString);
+            // None is answered, and all leave nevertheless.
+            Await.atMost(Duration.ofMinutes(1))
+                    .until(
+                            sizes::toString,
+                            () -> sizes.stream().mapToInt(size -> size).sum() == calls);
+            assertTrue(sizes.size() <= 8, sizes::toString);
         }
     }
 
@@ -98,7 +107,8 @@ class BatchQueueTest {
         List<CompletableFuture<String>> copies = IntStream.range(0, 5 * CONNECTIONS)
                 .mapToObj(i -> single.call("copy", false))
                 .toList();
-        TimeUnit.MILLISECONDS.sleep(100);
+        copying.acquire(CONNECTIONS - 1);
+        assertFalse(copying.tryAcquire(100, TimeUnit.MILLISECONDS), "one connection stays free");
         return copies;
     }
 }

@@ -47,6 +47,8 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest {
 
     private static final String OWNER = "foreshard";
     private static final String DATABASE = "foreshard";
+    private static final PartitionOptions.Timeouts LONG_TIMEOUTS =
+            new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(2));
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-postgres");
     private final PostgresServer hereServer = start("here");
@@ -275,7 +277,7 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest {
     }
 
     private static PartitionStore open(PartitionId id, PostgresServer server, String user) {
-        PartitionStore store = PartitionStores.open(options(id, server, user));
+        PartitionStore store = PartitionStores.open(options(id, server, user).withTimeouts(LONG_TIMEOUTS));
         store.initialize(RULE);
         return store;
     }

@@ -31,6 +31,7 @@ import io.foreshard.servers.SelfSigned;
 import io.foreshard.servers.TemporaryFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,12 +43,16 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 
 /** The contract, on two real servers, with the user of the manual on one of them. */
 @Tag("essential")
 class RedisPartitionStoreIT extends PartitionStoreContractTest {
+
+    private static final PartitionOptions.Timeouts LONG_TIMEOUTS =
+            new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(2));
 
     private final TemporaryFolder folder = TemporaryFolder.create("foreshard-redis");
     private final RedisServer hereServer = RedisServer.start(folder.resolve("here"));
@@ -63,12 +68,20 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
         return store;
     }
 
+    private static RedisClient admin(RedisServer server) {
+        return RedisClient.builder()
+                .hostAndPort("127.0.0.1", server.port())
+                .clientConfig(
+                        DefaultJedisClientConfig.builder().timeoutMillis(60_000).build())
+                .build();
+    }
+
     private static void addUser(RedisServer server, String password) {
         String[] words = Manual.lines("ACL SETUSER foreshard ")
                 .get(0)
                 .replace("secret", password)
                 .split(" ");
-        try (RedisClient admin = RedisClient.create("127.0.0.1", server.port())) {
+        try (RedisClient admin = admin(server)) {
             CommandArguments command = new CommandArguments(Protocol.Command.ACL);
             Stream.of(words).skip(1).forEach(command::add);
             var unused = admin.executeCommand(command);
@@ -91,7 +104,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
         StoreFixture.write(here, item, 1, StoreFixture.put("one"));
         Fence fence = new Fence(attempt(), 1);
         assertTrue(here.execute(item, new StoreCommand.Freeze(fence)).done());
-        try (RedisClient admin = RedisClient.create("127.0.0.1", hereServer.port())) {
+        try (RedisClient admin = admin(hereServer)) {
             admin.configSet("maxmemory", "1");
             try {
                 StoreException full = assertThrows(
@@ -122,7 +135,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
         for (Mutation deletion : deletions) {
             ItemId old = itemAt(HERE);
             StoreFixture.write(here, old, 1, StoreFixture.put("one"));
-            try (RedisClient admin = RedisClient.create("127.0.0.1", hereServer.port())) {
+            try (RedisClient admin = admin(hereServer)) {
                 admin.configSet("maxmemory", "1");
                 try {
                     List<WriteOutcome> outcomes =
@@ -181,7 +194,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
 
     private void assertStoredAfter(ItemId item, Mutation mutation, Set<String> columns, int fields) {
         var unused = here.apply(List.of(batched(itemAt(HERE), StoreFixture.put("other")), batched(item, mutation)));
-        try (RedisClient admin = RedisClient.create("127.0.0.1", hereServer.port())) {
+        try (RedisClient admin = admin(hereServer)) {
             assertEquals(columns, admin.hkeys("fs:i:" + item.key()));
             assertEquals(fields, admin.hlen("fs:h:" + item.key()));
         }
@@ -227,7 +240,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
                                 .with("tls-cert-file", pem.toString())
                                 .with("tls-key-file", key.toString())
                                 .with("tls-ca-cert-file", pem.toString()));
-                RedisClient admin = RedisClient.create("127.0.0.1", server.port());
+                RedisClient admin = admin(server);
                 PartitionStore store = PartitionStores.open(options(HERE, port.port())
                         .withTls(tls)
                         .withCredentials(Optional.of("foreshard"), Optional.of(Secret.inFile(password))))) {
@@ -260,7 +273,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
     @Test
     void aStoreThatEvictsIsRefusedEvenIfItForbidsConfig() {
         try (RedisServer server = RedisServer.start(folder.resolve("evicting"));
-                RedisClient admin = RedisClient.create("127.0.0.1", server.port())) {
+                RedisClient admin = admin(server)) {
             admin.configSet("maxmemory-policy", "allkeys-lru");
             var unused = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
                     .add("SETUSER")
@@ -301,6 +314,7 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
     }
 
     private static PartitionOptions options(PartitionId id, int port) {
-        return PartitionOptions.of(id, PartitionOptions.Kind.REDIS, "127.0.0.1", port, "0");
+        return PartitionOptions.of(id, PartitionOptions.Kind.REDIS, "127.0.0.1", port, "0")
+                .withTimeouts(LONG_TIMEOUTS);
     }
 }
