@@ -12,30 +12,36 @@ public final class LimitedLog {
 
     private final Logger log;
     private final long intervalNanos;
+    private final Ticker ticker;
     private boolean failing;
     private long loggedAtNanos;
     private long omitted;
 
-    private LimitedLog(Logger log, long intervalNanos) {
+    private LimitedLog(Logger log, long intervalNanos, Ticker ticker) {
         this.log = log;
         this.intervalNanos = intervalNanos;
+        this.ticker = ticker;
     }
 
     /** One warning per outage: the next one comes after {@link #recovered}. */
     public static LimitedLog oncePerOutage(Logger log) {
-        return new LimitedLog(log, Long.MAX_VALUE);
+        return new LimitedLog(log, Long.MAX_VALUE, Ticker.SYSTEM);
     }
 
     /** At most one warning per interval. */
     public static LimitedLog oncePer(Duration interval, Logger log) {
-        return new LimitedLog(log, interval.toNanos());
+        return oncePer(interval, log, Ticker.SYSTEM);
+    }
+
+    static LimitedLog oncePer(Duration interval, Logger log, Ticker ticker) {
+        return new LimitedLog(log, interval.toNanos(), ticker);
     }
 
     /** @param format as in SLF4J; an exception as the last argument brings its stack trace */
     public void warn(String format, @Nullable Object... arguments) {
         long before;
         synchronized (this) {
-            long now = System.nanoTime();
+            long now = ticker.nanos();
             if (failing && now - loggedAtNanos < intervalNanos) {
                 omitted++;
                 return;

@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.helpers.MessageFormatter;
@@ -37,12 +38,13 @@ class LimitedLogTest {
     }
 
     @Test
-    void a_line_after_the_interval_says_how_many_were_left_out() throws InterruptedException {
-        LimitedLog limited = LimitedLog.oncePer(Duration.ofMillis(200), log);
+    void a_line_after_the_interval_says_how_many_were_left_out() {
+        AtomicLong nanos = new AtomicLong();
+        LimitedLog limited = LimitedLog.oncePer(Duration.ofMillis(200), log, nanos::get);
         for (int i = 1; i <= 3; i++) {
             limited.warn("failure {}", i);
         }
-        Thread.sleep(250);
+        nanos.addAndGet(Duration.ofMillis(250).toNanos());
         limited.warn("failure {}", 4);
         assertEquals(List.of("warn failure 1", "warn failure 4 (and 2 more since the last such line)"), lines);
     }

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,11 +49,30 @@ class StatusServerTest {
                 () -> found.require(ready.get(), "it is starting"));
     }
 
+    /** The server drops every request that lasts a second, also one that the machine has delayed. Only such a request is sent again. */
     private static HttpResponse<String> get(StatusServer server, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
-        HttpRequest request =
-                HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(10)).build();
-        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        HttpRequest request = HttpRequest.newBuilder(uri).build();
+        HttpClient client = HttpClient.newHttpClient();
+        while (true) {
+            long began = System.currentTimeMillis();
+            try {
+                return client.send(request, HttpResponse.BodyHandlers.ofString());
+            } catch (IOException e) {
+                if (System.currentTimeMillis() - began < 1_000) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static void awaitDropped(Socket socket) throws IOException {
+        socket.setSoTimeout(60_000);
+        try {
+            assertEquals(-1, socket.getInputStream().read());
+        } catch (SocketException reset) {
+            // A connection is reset if the server closes it before it has read from it.
+        }
     }
 
     private static Socket halfRequest(StatusServer server) throws IOException {
@@ -133,7 +152,9 @@ class StatusServerTest {
             for (int i = 0; i < slow.length; i++) {
                 slow[i] = halfRequest(server);
             }
-            Thread.sleep(200);
+            for (Socket socket : slow) {
+                awaitDropped(socket);
+            }
             assertEquals(200, get(server, "/health").statusCode());
             for (Socket socket : slow) {
                 socket.close();
