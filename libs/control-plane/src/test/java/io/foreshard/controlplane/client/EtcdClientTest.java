@@ -5,15 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcd.jetcd.options.GetOption;
+import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EtcdClientTest {
@@ -22,9 +25,7 @@ class EtcdClientTest {
     @Test
     void aLeaseIsKeptAliveHoweverManyCallsAreUnderWay() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                EtcdClient client =
-                        EtcdClient.open(EtcdOptions.of(List.of(URI.create("http://127.0.0.1:" + silent.getLocalPort())))
-                                .withCallTimeout(Duration.ofHours(1)))) {
+                EtcdClient client = withoutTimeouts(silent)) {
             for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT; i++) {
                 var unused = client.get("/key", GetOption.DEFAULT);
             }
@@ -38,16 +39,22 @@ class EtcdClientTest {
     void readsThatWaitLongTakeNoPlacesFromNewOnesWhileThereAreMany() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                EtcdClient client = EtcdClient.open(EtcdOptions.of(List.of(
-                                URI.create("http://127.0.0.1:" + silent.getLocalPort()),
-                                URI.create("http://127.0.0.1:" + other.getLocalPort())))
-                        .withCallTimeout(Duration.ofHours(1)))) {
+                EtcdClient client = withoutTimeouts(silent, other)) {
             for (int i = 0; i < EtcdClient.MAX_IN_FLIGHT * 3 / 4; i++) {
                 var unused = client.get("/key", GetOption.DEFAULT);
             }
             TimeUnit.SECONDS.sleep(2); // others are asked after 0.5 and 1.5 s
             assertFalse(client.get("/key", GetOption.DEFAULT).isDone());
         }
+    }
+
+    private static EtcdClient withoutTimeouts(ServerSocket... servers) {
+        List<URI> endpoints = Stream.of(servers)
+                .map(server -> URI.create("http://127.0.0.1:" + server.getLocalPort()))
+                .toList();
+        Duration never = Duration.ofHours(1);
+        return EtcdClient.open(new EtcdOptions(
+                endpoints, Optional.empty(), TlsConfiguration.NONE, EtcdOptions.DEFAULT_PREFIX, never, never));
     }
 
     private static Code failure(CompletableFuture<?> call) {
