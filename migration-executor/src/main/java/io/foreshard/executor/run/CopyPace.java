@@ -1,6 +1,7 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -18,12 +19,15 @@ final class CopyPace {
     private final PartitionId partition;
     private final Duration toleratedLatency;
     private final StorePace store;
-    private long nextNanos = System.nanoTime() - BURST_NANOS;
+    private final Ticker ticker;
+    private long nextNanos;
 
-    CopyPace(PartitionId partition, Duration toleratedLatency) {
+    CopyPace(PartitionId partition, Duration toleratedLatency, Ticker ticker) {
         this.partition = partition;
         this.toleratedLatency = toleratedLatency;
-        this.store = new StorePace(toleratedLatency.toNanos(), System.nanoTime());
+        this.ticker = ticker;
+        this.nextNanos = ticker.nanos() - BURST_NANOS;
+        this.store = new StorePace(toleratedLatency.toNanos(), ticker.nanos());
     }
 
     /**
@@ -32,7 +36,7 @@ final class CopyPace {
      * @return how long until it has come
      */
     synchronized Duration reserveBytes(long bytes, double bytesPerSecond) {
-        long now = System.nanoTime();
+        long now = ticker.nanos();
         long wait = Math.max(nextNanos - now, -BURST_NANOS);
         nextNanos = now + wait + (long) (bytes / bytesPerSecond * 1e9);
         return Duration.ofNanos(Math.max(0, wait));
@@ -40,7 +44,7 @@ final class CopyPace {
 
     /** Takes the turn of a new copy into a store that may have become slower. @return how long until it has come */
     Duration reserveCopy() {
-        return Duration.ofNanos(store.reserve(System.nanoTime()));
+        return Duration.ofNanos(store.reserve(ticker.nanos()));
     }
 
     double copiesPerSecond() {
@@ -48,7 +52,7 @@ final class CopyPace {
     }
 
     void answered(long tookNanos) {
-        StorePace.Change change = store.answered(tookNanos, System.nanoTime());
+        StorePace.Change change = store.answered(tookNanos, ticker.nanos());
         if (change == StorePace.Change.SLOWED) {
             LOG.warn(
                     "new copies into partition {} are limited to {} per second: most of its small calls take over {}"

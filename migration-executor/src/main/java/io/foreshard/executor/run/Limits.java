@@ -13,6 +13,7 @@ import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.ItemValue.RowsValue;
 import io.foreshard.core.store.StoreCommand;
+import io.foreshard.runtime.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -226,7 +227,7 @@ public final class Limits {
 
     private CopyPace pace(PartitionId partition) {
         return copies.computeIfAbsent(
-                partition, id -> new CopyPace(id, settings.executor().toleratedLatency()));
+                partition, id -> new CopyPace(id, settings.executor().toleratedLatency(), Ticker.SYSTEM));
     }
 
     private int capped(String name, int configured) {

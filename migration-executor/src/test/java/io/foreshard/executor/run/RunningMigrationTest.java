@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.reflect.Reflection;
 import io.foreshard.configuration.ExecutorConfiguration;
+import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.client.SessionLease;
@@ -63,6 +64,7 @@ class RunningMigrationTest {
     private static final PartitionId SOURCE = new PartitionId("eu-1");
     private static final PartitionId TARGET = new PartitionId("us-1");
     private static final Duration FREEZE_DEADLINE = Duration.ofMillis(100);
+    private static final Duration NEVER = Duration.ofHours(1);
 
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private ServerSocket silent;
@@ -71,7 +73,9 @@ class RunningMigrationTest {
     @BeforeEach
     void open() throws IOException {
         silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-        etcd = EtcdClient.open(EtcdOptions.of(List.of(URI.create("http://127.0.0.1:" + silent.getLocalPort()))));
+        List<URI> endpoints = List.of(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
+        etcd = EtcdClient.open(new EtcdOptions(
+                endpoints, Optional.empty(), TlsConfiguration.NONE, EtcdOptions.DEFAULT_PREFIX, NEVER, NEVER));
     }
 
     @AfterEach
@@ -82,14 +86,17 @@ class RunningMigrationTest {
     }
 
     @Test
-    void aFrozenItemIsThawedInTimeAlthoughTheTakeoverTookLonger() throws InterruptedException {
+    void aFrozenItemIsThawedInTimeAlthoughTheTakeoverTookLonger() throws Exception {
         RunningMigration migration = new RunningMigration(context(Map.of()), new Unobserved(), Optional.empty());
         migration.takeOver(new StoredRecord(frozen(), 7, 9));
-        TimeUnit.MILLISECONDS.sleep(3 * FREEZE_DEADLINE.toMillis());
+        // The timer has one thread, so the deadline has struck when this returns.
+        timer.schedule(() -> {}, FREEZE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+                .get();
         Migration claiming = migration.migration().orElseThrow();
         assertEquals(Phase.CLAIMING, claiming.phase());
         migration.accept(new Signal.Persisted(claiming.ticket(), new StoredRecord(claiming.record(), 7, 10)));
-        TimeUnit.MILLISECONDS.sleep(3 * FREEZE_DEADLINE.toMillis());
+        timer.schedule(() -> {}, FREEZE_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)
+                .get();
         assertEquals(Phase.DECIDING_ABORT, migration.migration().orElseThrow().phase());
         migration.halt();
     }
@@ -184,7 +191,7 @@ class RunningMigrationTest {
                 16,
                 16,
                 Duration.ofSeconds(10),
-                Duration.ofSeconds(5),
+                Duration.ofMinutes(1),
                 Duration.ofMinutes(5),
                 FREEZE_DEADLINE,
                 Duration.ZERO,
