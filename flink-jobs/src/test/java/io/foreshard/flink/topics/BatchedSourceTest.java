@@ -2,6 +2,7 @@ package io.foreshard.flink.topics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.wire.Incoming;
 import io.foreshard.flink.wire.Origin;
@@ -50,10 +51,11 @@ class BatchedSourceTest {
 
     @Test
     void inSilenceItIsPolledOncePerSecond() throws Exception {
-        CompletableFuture<Void> available = reader.isAvailable();
-        assertFalse(available.isDone());
-        available.get(30, TimeUnit.SECONDS);
-        assertFalse(reader.isAvailable().isDone());
+        long began = System.nanoTime();
+        for (int polls = 1; polls <= 2; polls++) {
+            reader.isAvailable().get(30, TimeUnit.SECONDS);
+            assertTrue(System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(polls), "too early");
+        }
         more.complete(null);
         reader.isAvailable().get(0, TimeUnit.SECONDS);
     }
