@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +18,9 @@ class ExpiryTest {
     private static final String DONE = "+OK\r\n";
     private static final String NOTHING = "$-1\r\n";
 
-    private final ModelSidecar exact = new ModelSidecar(List.of(ModelSidecar.EU_1));
+    private final AtomicLong nowMillis = new AtomicLong(System.currentTimeMillis());
+    private final InstantSource clock = () -> Instant.ofEpochMilli(nowMillis.get());
+    private final ModelSidecar exact = new ModelSidecar(List.of(ModelSidecar.EU_1), clock);
 
     @AfterEach
     void close() {
@@ -52,7 +56,7 @@ class ExpiryTest {
             writer.call("GETEX", "c1:getex", "EX", "2");
             String[] read = {"MGET", "c1:setex", "c1:psetex", "c1:expire", "c1:pexpire", "c1:getex"};
             assertEquals("*5\r\n" + "$1\r\n1\r\n".repeat(5), reader.call(read));
-            TimeUnit.MILLISECONDS.sleep(2_050);
+            nowMillis.addAndGet(2_050);
             assertEquals("*5\r\n" + NOTHING.repeat(5), reader.call(read));
         }
     }

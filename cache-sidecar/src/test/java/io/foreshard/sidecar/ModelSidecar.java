@@ -49,6 +49,10 @@ final class ModelSidecar implements AutoCloseable {
     static final PartitionId US_1 = new PartitionId("us-1");
     static final InstantSource CLOCK = InstantSource.system();
 
+    /** These limits run in real time, whatever clock the sidecar has. */
+    private static final Map<String, Object> LONG_TIMEOUTS =
+            Map.of("sidecar.requestTimeout", "30s", "sidecar.freezeWaitBound", "30s");
+
     final Map<PartitionId, PartitionStore> stores;
     final Map<ItemId, Home> exceptions = new ConcurrentHashMap<>();
     final Topology topology =
@@ -58,6 +62,9 @@ final class ModelSidecar implements AutoCloseable {
 
     /** How often a store was asked for a customer's items. */
     final AtomicInteger listings = new AtomicInteger();
+
+    /** How many calls have begun to read from a store. */
+    final AtomicInteger storeReads = new AtomicInteger();
 
     /**
      * The longest chain of calls to distant stores in which each began after the one before it had returned. Calls that
@@ -70,11 +77,17 @@ final class ModelSidecar implements AutoCloseable {
 
     final DataPlane plane;
     final Listeners listeners;
+    private final InstantSource clock;
     private final EventLoops loops = new EventLoops(2);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     ModelSidecar(List<PartitionId> ruled) {
         this(ruled, Map.of());
+    }
+
+    /** @param clock of the sidecar and its stores */
+    ModelSidecar(List<PartitionId> ruled, InstantSource clock) {
+        this(new DefaultRule(ruled, 1), stores(new DefaultRule(ruled, 1), clock), LONG_TIMEOUTS, clock, 0);
     }
 
     /** @param options that differ from the defaults */
@@ -84,7 +97,7 @@ final class ModelSidecar implements AutoCloseable {
 
     /** @param distanceMillis that every call of a client to a store takes */
     ModelSidecar(List<PartitionId> ruled, Map<String, Object> options, int distanceMillis) {
-        this(new DefaultRule(ruled, 1), stores(new DefaultRule(ruled, 1)), options, CLOCK, distanceMillis);
+        this(new DefaultRule(ruled, 1), stores(new DefaultRule(ruled, 1), CLOCK), options, CLOCK, distanceMillis);
     }
 
     private ModelSidecar(
@@ -94,6 +107,7 @@ final class ModelSidecar implements AutoCloseable {
             InstantSource clock,
             int distanceMillis) {
         ForeshardConfiguration configuration = Configured.with(options);
+        this.clock = clock;
         this.rule = rule;
         this.stores = stores;
         map = new HomeMap() {
@@ -134,18 +148,19 @@ final class ModelSidecar implements AutoCloseable {
 
     /** Another sidecar on the same stores, whose clock differs from theirs. */
     ModelSidecar withClock(Duration ahead) {
-        return new ModelSidecar(rule, stores, Map.of(), () -> CLOCK.instant().plus(ahead), 0);
+        return new ModelSidecar(
+                rule, stores, LONG_TIMEOUTS, () -> clock.instant().plus(ahead), 0);
     }
 
     /** Another sidecar on the same stores. */
     ModelSidecar with(Map<String, Object> options) {
-        return new ModelSidecar(rule, stores, options, CLOCK, 0);
+        return new ModelSidecar(rule, stores, options, clock, 0);
     }
 
-    private static Map<PartitionId, PartitionStore> stores(DefaultRule rule) {
+    private static Map<PartitionId, PartitionStore> stores(DefaultRule rule, InstantSource clock) {
         Map<PartitionId, PartitionStore> stores = new TreeMap<>();
         for (PartitionId id : List.of(EU_1, US_1)) {
-            PartitionStore store = new ModelPartitionStore(id, CLOCK, Duration.ofMinutes(1));
+            PartitionStore store = new ModelPartitionStore(id, clock, Duration.ofMinutes(1));
             store.initialize(rule);
             stores.put(id, store);
         }
@@ -160,6 +175,9 @@ final class ModelSidecar implements AutoCloseable {
                         int before = roundTrips.get();
                         TimeUnit.MILLISECONDS.sleep(millis);
                         roundTrips.accumulateAndGet(before + 1, Math::max);
+                    }
+                    if (method.getName().equals("readUpTo")) {
+                        storeReads.incrementAndGet();
                     }
                     if (method.getName().equals("list")) {
                         listings.incrementAndGet();

@@ -39,6 +39,7 @@ import io.foreshard.sidecar.prefetch.SharedRequestPrefetch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -55,17 +57,19 @@ import org.junit.jupiter.api.Test;
 /** Hints become fills before the request, and what came of them is counted; on model stores, with the real read path. */
 class PrefetchingTest {
 
+    private final AtomicLong nowMillis = new AtomicLong(System.currentTimeMillis());
+    private final InstantSource clock = () -> Instant.ofEpochMilli(nowMillis.get());
+
     /** An hour of event time is a second of the clock. */
-    private final TimeScale fast = new TimeScale(Instant.now(), Instant.parse("2024-01-01T00:00:00Z"), 3600);
+    private final TimeScale fast = new TimeScale(clock.instant(), Instant.parse("2024-01-01T00:00:00Z"), 3600);
 
     private static final ControlGroup NOBODY = new ControlGroup("s", 0);
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final RunRegions runs = new RunRegions(ModelSidecar.EU);
-    private final ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.US_1));
+    private final ModelSidecar sidecar = new ModelSidecar(List.of(ModelSidecar.US_1), clock);
     private final SharedRequestPrefetch onRequest = new SharedRequestPrefetch(
-            new RequestPrefetch(ModelSidecar.EU, sidecar.topology, RequestPrefetch.Settings.of(60_000, 100)),
-            ModelSidecar.CLOCK);
+            new RequestPrefetch(ModelSidecar.EU, sidecar.topology, RequestPrefetch.Settings.of(60_000, 100)), clock);
     private Resources running = new Resources();
     private HintIntake intake = intake(NOBODY, item -> true);
     private Prefetcher prefetcher = prefetcher(item -> true);
@@ -73,7 +77,7 @@ class PrefetchingTest {
     private HintIntake intake(ControlGroup control, Predicate<ItemId> allowed) {
         PrefetchSchedule.Limits limits = new PrefetchSchedule.Limits(200, 100, 1000);
         PrefetchSchedule schedule = new PrefetchSchedule(limits, control, allowed);
-        return new HintIntake(ModelSidecar.EU, fast, schedule, ModelSidecar.CLOCK, registry);
+        return new HintIntake(ModelSidecar.EU, fast, schedule, clock, registry);
     }
 
     private Prefetcher prefetcher(Predicate<ItemId> allowed) {
@@ -89,7 +93,7 @@ class PrefetchingTest {
                         allowed),
                 sidecar.plane.reads(),
                 registry,
-                ModelSidecar.CLOCK);
+                clock);
         running = new Resources();
         new Supervisor(running, Ticker.SYSTEM, List.of())
                 .start(running.add(made).task());
@@ -105,7 +109,7 @@ class PrefetchingTest {
     }
 
     private PrefetchHint hint(String id, String customer, Duration in, Duration worth, String... items) {
-        long expected = fast.toEventTime(Instant.now().plus(in)).toEpochMilli();
+        long expected = fast.toEventTime(clock.instant().plus(in)).toEpochMilli();
         long timeToLive = fast.toEventDuration(worth).toMillis();
         return new PrefetchHint(id, customer, "eu-west", List.of(items), expected, 0.5, timeToLive, expected);
     }
@@ -142,7 +146,7 @@ class PrefetchingTest {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Await.atMost(Duration.ofSeconds(10)).everyMillis(5).until(what, condition::getAsBoolean);
+        Await.atMost(Duration.ofMinutes(1)).everyMillis(5).until(what, condition::getAsBoolean);
     }
 
     private static void pause(long millis) {
@@ -158,6 +162,7 @@ class PrefetchingTest {
         intake.accept(hint("h", "c", Duration.ofMillis(700), Duration.ofMinutes(1), "x", "y"));
         pause(150);
         assertFalse(isHeld("c:x"), "too early");
+        nowMillis.addAndGet(600);
         await("the fetch", () -> count("fetched.items") == 2);
         assertEquals(Tier.LOCAL_CACHE, read("c:x"));
         assertEquals(Tier.LOCAL_CACHE, read("c:x"));
@@ -187,12 +192,12 @@ class PrefetchingTest {
                 shadows,
                 key -> true,
                 timer,
-                ModelSidecar.CLOCK));
+                clock));
         AtomicBoolean wasMarked = new AtomicBoolean();
         onFill.set(() -> wasMarked.set(
                 Objects.requireNonNull(plane.local().get(key("c:x"))).isAwaited()));
 
-        var wanted = new ReadPath.Wanted(key("c:x"), ModelSidecar.CLOCK.millis() + 60_000);
+        var wanted = new ReadPath.Wanted(key("c:x"), clock.millis() + 60_000);
         assertEquals(
                 Tier.REMOTE_HOME,
                 plane.reads().prefetch(List.of(wanted)).get(0).join().tier());
@@ -272,10 +277,9 @@ class PrefetchingTest {
 
     @Test
     void what_nobody_asked_for_in_its_time_was_wasted() {
-        intake.accept(hint("first", "c", Duration.ZERO, Duration.ofMinutes(5), "warm"));
-        await("a first fetch, slow as first ones are", () -> count("fetched.items") == 1);
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofSeconds(3), "x"));
-        await("the fetch", () -> count("fetched.items") == 2);
+        await("the fetch", () -> count("fetched.items") == 1);
+        nowMillis.addAndGet(3_000);
         await("its end", () -> count("wasted.items") == 1);
         assertEquals(Tier.REMOTE_HOME, read("c:x"));
         pause(100);
@@ -287,7 +291,7 @@ class PrefetchingTest {
     void a_copy_that_was_written_over_before_the_access_was_wasted() {
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
         await("the fetch", () -> count("fetched.items") == 1);
-        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), System.currentTimeMillis());
+        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), clock.millis());
         sidecar.plane.local().purge(key -> true);
         assertEquals(Tier.REMOTE_HOME, read("c:x"));
         await("the account", () -> count("wasted.items") == 1);
@@ -331,20 +335,15 @@ class PrefetchingTest {
     }
 
     @Test
-    void a_customer_with_ten_items_who_arrives_waits_for_his_home_once_or_twice() {
+    void a_customer_with_ten_items_who_arrives_waits_for_his_home_once() {
         for (int i = 0; i < 10; i++) {
             write("traveller:item" + i);
         }
-        int asked = 0;
-        for (int i = 0; i < 10; i++) {
-            String item = "traveller:item" + i;
-            // A prefetch gets its time on a slow machine too, but this item may rightly have none.
-            for (int waits = 0; i > 0 && waits < 200 && !isHeld(item); waits++) {
-                pause(10);
-            }
-            asked += read(item) == Tier.REMOTE_HOME ? 1 : 0;
+        assertEquals(Tier.REMOTE_HOME, read("traveller:item0"));
+        await("the other items", () -> count("fetched.items") == 9);
+        for (int i = 1; i < 10; i++) {
+            assertEquals(Tier.LOCAL_CACHE, read("traveller:item" + i));
         }
-        assertTrue(asked <= 2, asked + " items were asked for at their home");
     }
 
     @Test
@@ -353,7 +352,7 @@ class PrefetchingTest {
         write("loner:b");
         for (int i = 0; i < 3; i++) {
             assertEquals(Tier.REMOTE_HOME, read("loner:a"));
-            pause(100);
+            await("the fetch at the first visit", () -> count("fetched.items") >= 1);
             write("loner:a");
             write("loner:b");
             sidecar.plane.local().purge(key -> true);
@@ -371,9 +370,9 @@ class PrefetchingTest {
         await("the fetch", () -> count("fetched.items") == 1);
         assertEquals(Tier.LOCAL_CACHE, read("c:x"));
         await("the account", () -> count("useful.items") == 1);
-        ItemCopy held = sidecar.plane.reads().cached(key("c:x"), System.currentTimeMillis());
+        ItemCopy held = sidecar.plane.reads().cached(key("c:x"), clock.millis());
         assertNotNull(held);
-        assertTrue(held.keptUntilMillis() > System.currentTimeMillis() + 60_000);
+        assertTrue(held.keptUntilMillis() > clock.millis() + 60_000);
         assertFalse(held.isAwaited());
     }
 
@@ -381,11 +380,11 @@ class PrefetchingTest {
     void a_copy_that_is_dropped_before_anybody_asks_was_wasted_at_once() {
         intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x", "y"));
         await("the fetch", () -> count("fetched.items") == 2);
-        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), System.currentTimeMillis());
+        sidecar.plane.local().written(key("c:x"), new Stamp(1, 9), clock.millis());
         await("the account", () -> count("wasted.items") == 1);
         assertEquals(Tier.LOCAL_CACHE, read("c:y"));
         await("the other one", () -> count("useful.items") == 1);
-        sidecar.plane.local().written(key("c:y"), new Stamp(1, 9), System.currentTimeMillis());
+        sidecar.plane.local().written(key("c:y"), new Stamp(1, 9), clock.millis());
         pause(150);
         assertEquals(1, count("wasted.items"));
     }
@@ -409,14 +408,14 @@ class PrefetchingTest {
         CompletableFuture<Served> asked;
         synchronized (Objects.requireNonNull(sidecar.stores.get(ModelSidecar.US_1))) { // it answers nobody meanwhile
             intake.accept(hint("h", "c", Duration.ZERO, Duration.ofMinutes(1), "x"));
-            pause(300);
+            await("the fetch is under way", () -> sidecar.storeReads.get() == 1);
             asked = sidecar.plane.reads().read(List.of(key("c:x")), false).get(0);
         }
         assertEquals(Tier.REMOTE_HOME, asked.join().tier());
         await("the account", () -> count("late.items") == 1);
         assertEquals(Tier.LOCAL_CACHE, read("c:x"));
         await("its life as any other", () -> {
-            ItemCopy held = sidecar.plane.reads().cached(key("c:x"), System.currentTimeMillis());
+            ItemCopy held = sidecar.plane.reads().cached(key("c:x"), clock.millis());
             return held != null && !held.isAwaited();
         });
         assertEquals(0, count("useful.items"));

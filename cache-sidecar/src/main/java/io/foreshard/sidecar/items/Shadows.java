@@ -7,6 +7,7 @@ import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.topics.TopicHandler;
@@ -42,19 +43,15 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
     private final Map<PartitionId, Lane<Wanted>> lanes = new HashMap<>();
     private final HomeMap map;
     private final Predicate<Key> allowed;
+    private final Ticker ticker;
     private final Counter answered;
     private final Counter refused;
 
     /**
      * @param source that the shadow follows
-     * @param demandedAt when demand was last reported to the store, {@link System#nanoTime}
+     * @param demandedAt when demand was last reported to the store, by the ticker
      */
-    private record Open(PartitionId source, PartitionId target, long epoch, AtomicLong demandedAt) {
-
-        Open(PartitionId source, PartitionId target, long epoch) {
-            this(source, target, epoch, new AtomicLong(System.nanoTime() - DEMAND_NANOS));
-        }
-    }
+    private record Open(PartitionId source, PartitionId target, long epoch, AtomicLong demandedAt) {}
 
     private record Wanted(Key key, Open shadow, Home home, CompletableFuture<Optional<ItemCopy>> answer) {}
 
@@ -64,6 +61,16 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
      */
     public Shadows(
             Map<PartitionId, PartitionStore> stores, HomeMap map, Predicate<Key> allowed, MeterRegistry registry) {
+        this(stores, map, allowed, registry, Ticker.SYSTEM);
+    }
+
+    Shadows(
+            Map<PartitionId, PartitionStore> stores,
+            HomeMap map,
+            Predicate<Key> allowed,
+            MeterRegistry registry,
+            Ticker ticker) {
+        this.ticker = ticker;
         this.map = map;
         this.allowed = allowed;
         this.answered = reads("answered", registry);
@@ -121,7 +128,7 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         if (shadow == null || !allowed.test(key)) {
             return;
         }
-        long now = System.nanoTime();
+        long now = ticker.nanos();
         long before = shadow.demandedAt().get();
         if (now - before >= DEMAND_NANOS && shadow.demandedAt().compareAndSet(before, now)) {
             var unused = read(key, Long.MAX_VALUE);
@@ -174,7 +181,8 @@ public final class Shadows implements TopicHandler<MigrationEvent>, AutoCloseabl
         if (event.getState() != MigrationState.SHADOWING) {
             open.computeIfPresent(key, (k, known) -> known.epoch() <= event.getEpoch() ? null : known);
         } else if (lanes.containsKey(target) && open.size() < MAX_OPEN) {
-            open.put(key, new Open(new PartitionId(event.getSourcePartition()), target, event.getEpoch()));
+            AtomicLong demandedAt = new AtomicLong(ticker.nanos() - DEMAND_NANOS);
+            open.put(key, new Open(new PartitionId(event.getSourcePartition()), target, event.getEpoch(), demandedAt));
         }
     }
 

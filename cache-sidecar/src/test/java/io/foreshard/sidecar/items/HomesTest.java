@@ -50,7 +50,7 @@ class HomesTest {
     private static final PartitionId PARTITION = new PartitionId("eu-1");
     private static final Key KEY = new Key("c:visits".getBytes(UTF_8));
     private static final Routing ROUTING =
-            new Routing(Duration.ZERO, Duration.ofSeconds(5), Duration.ofMillis(1), Duration.ofMillis(10));
+            new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofMillis(1), Duration.ofMillis(10));
 
     private final DefaultRule rule = new DefaultRule(List.of(PARTITION), 2);
     private final ModelPartitionStore model =
@@ -132,7 +132,7 @@ class HomesTest {
     private HomeException failureOfWrite() {
         ExecutionException failure = assertThrows(
                 ExecutionException.class,
-                () -> homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS));
+                () -> homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS));
         return assertInstanceOf(HomeException.class, failure.getCause());
     }
 
@@ -158,7 +158,7 @@ class HomesTest {
         homes = homes(Map.of(PARTITION, store, guessed, dead), ROUTING, 100);
         outdated.add(new Home(guessed, 1));
 
-        var unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+        var unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
 
         assertEquals(1, model.inspect(KEY.item()).snapshot().orElseThrow().version());
     }
@@ -171,7 +171,7 @@ class HomesTest {
     void an_error_neither_leaves_its_write_unanswered_nor_ends_the_only_writer() throws Exception {
         answers.add(HomesTest::outOfMemory);
         assertEquals(Routing.Reason.UNKNOWN, failureOfWrite().reason());
-        Written unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+        Written unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -182,10 +182,10 @@ class HomesTest {
         }
         answers.clear();
         answers.add(HomesTest::outOfMemory);
-        Await.atMost(Duration.ofSeconds(10))
+        Await.atMost(Duration.ofMinutes(1))
                 .until("the first call after the pause", () -> failureOfWrite().reason() == Routing.Reason.UNKNOWN);
         for (int i = 0; i < 10; i++) {
-            Written unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+            Written unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
         }
     }
 
@@ -206,7 +206,7 @@ class HomesTest {
     @Test
     void a_write_whose_answer_was_lost_is_repeated_as_the_same_operation() throws Exception {
         answers.add(failing(Code.OUTCOME_UNKNOWN));
-        Written written = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+        Written written = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
         assertEquals(1, written.version());
     }
 
@@ -214,14 +214,15 @@ class HomesTest {
     @Test
     void the_map_is_looked_at_ever_more_seldom_while_a_home_refuses() throws Exception {
         homes.close();
+        // The home is left alone for 15 s at most, which bounds the looks however late its answer comes.
         homes = homes(
-                new Routing(Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofMillis(1), Duration.ofMillis(200)),
+                new Routing(Duration.ofMinutes(1), Duration.ofMinutes(5), Duration.ofMillis(1), Duration.ofSeconds(2)),
                 100);
         answers.add(() -> {
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             return new WriteOutcome.Refused(new Refusal.AskMap());
         });
-        Written unused = homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS);
+        Written unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
         assertTrue(looks.get() <= 16, () -> looks + " looks at the map");
     }
 
@@ -235,7 +236,7 @@ class HomesTest {
         answers.add(overloadedAfter(inWork, goOn));
         List<CompletableFuture<Written>> taken = new ArrayList<>();
         taken.add(homes.write(KEY, new Mutation.Add(1)));
-        assertTrue(inWork.await(10, TimeUnit.SECONDS));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
         taken.add(homes.write(KEY, new Mutation.Add(1)));
         taken.add(homes.write(KEY, new Mutation.Add(1)));
         CompletableFuture<Written> tooMuch = homes.write(KEY, new Mutation.Add(1));
@@ -245,19 +246,16 @@ class HomesTest {
         assertTrue(String.valueOf(reported.getMessage()).startsWith("OVERLOADED "), reported.toString());
         goOn.countDown();
         for (CompletableFuture<Written> write : taken) {
-            Written unused = write.get(10, TimeUnit.SECONDS);
+            Written unused = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(
                 4,
-                homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS).version());
+                homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
     }
 
     /** The first may still take effect: what was sent behind it must not come before. */
     @Test
     void nothing_overtakes_a_write_whose_outcome_is_unknown() throws Exception {
-        homes.close();
-        homes = homes(
-                new Routing(Duration.ZERO, Duration.ofMillis(300), Duration.ofMillis(1), Duration.ofMillis(10)), 100);
         CountDownLatch inWork = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         Supplier<WriteOutcome> first = overloadedAfter(inWork, goOn);
@@ -269,24 +267,29 @@ class HomesTest {
         WriteSequence sequence = new WriteSequence(homes);
         List<CompletableFuture<Written>> writes = new ArrayList<>();
         writes.add(sequence.write(KEY, new Mutation.Add(1)));
-        assertTrue(inWork.await(10, TimeUnit.SECONDS));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
         writes.add(sequence.write(KEY, new Mutation.Add(1)));
         writes.add(sequence.write(KEY, new Mutation.Delete(false)));
         goOn.countDown();
         List<Routing.Reason> reasons = new ArrayList<>();
         for (CompletableFuture<Written> write : writes) {
-            ExecutionException failure = assertThrows(ExecutionException.class, () -> write.get(10, TimeUnit.SECONDS));
+            ExecutionException failure = assertThrows(ExecutionException.class, () -> write.get(60, TimeUnit.SECONDS));
             reasons.add(
                     assertInstanceOf(HomeException.class, failure.getCause()).reason());
         }
         assertEquals(List.of(Routing.Reason.UNKNOWN, Routing.Reason.UNREACHABLE, Routing.Reason.UNREACHABLE), reasons);
+        // The open breaker gives the same reason, so only the message shows that the write was held back.
+        ExecutionException behind = assertThrows(ExecutionException.class, writes.get(1)::get);
+        assertEquals(
+                HomeException.behindUnknown(KEY).getMessage(),
+                assertInstanceOf(HomeException.class, behind.getCause()).getMessage());
         assertEquals(1, model.inspect(KEY.item()).snapshot().orElseThrow().version());
         answers.clear();
         TimeUnit.MILLISECONDS.sleep(1_200); // until a home that was down is tried again
         assertEquals(
                 2,
                 sequence.write(KEY, new Mutation.Add(1))
-                        .get(10, TimeUnit.SECONDS)
+                        .get(60, TimeUnit.SECONDS)
                         .version());
     }
 
@@ -294,8 +297,10 @@ class HomesTest {
     @Test
     void what_was_taken_waits_for_room_when_it_comes_again() throws Exception {
         homes.close();
-        Duration pause = Duration.ofSeconds(2); // others must have come by then, on a busy machine too
-        homes = homes(new Routing(Duration.ZERO, Duration.ofSeconds(10), pause, pause), 2);
+        homes = homes(ROUTING, 2);
+        // The timer has one thread, so no write comes again before the queue is full.
+        CountDownLatch full = new CountDownLatch(1);
+        var unusedHold = timer.submit(() -> full.await(60, TimeUnit.SECONDS));
         CountDownLatch inWork = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
         CountDownLatch refused = new CountDownLatch(1);
@@ -303,19 +308,21 @@ class HomesTest {
         answers.add(overloadedAfter(inWork, goOn));
         List<CompletableFuture<Written>> taken = new ArrayList<>();
         taken.add(homes.write(KEY, new Mutation.Add(1)));
-        assertTrue(refused.await(10, TimeUnit.SECONDS));
+        assertTrue(refused.await(60, TimeUnit.SECONDS));
         taken.add(homes.write(KEY, new Mutation.Add(1)));
-        assertTrue(inWork.await(10, TimeUnit.SECONDS));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
         taken.add(homes.write(KEY, new Mutation.Add(1)));
         taken.add(homes.write(KEY, new Mutation.Add(1)));
-        TimeUnit.MILLISECONDS.sleep(pause.toMillis() + 200);
+        full.countDown();
+        timer.schedule(() -> {}, ROUTING.maxPause().toMillis(), TimeUnit.MILLISECONDS)
+                .get();
         goOn.countDown();
         for (CompletableFuture<Written> write : taken) {
-            Written unused = write.get(10, TimeUnit.SECONDS);
+            Written unused = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(
                 5,
-                homes.write(KEY, new Mutation.Add(1)).get(10, TimeUnit.SECONDS).version());
+                homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
     }
 
     /** Stores do such a call write by write, which makes all others in it wait. */
@@ -326,7 +333,7 @@ class HomesTest {
         answers.add(overloadedAfter(inWork, goOn));
         List<CompletableFuture<Written>> writes = new ArrayList<>();
         writes.add(homes.write(KEY, new Mutation.Add(1)));
-        assertTrue(inWork.await(10, TimeUnit.SECONDS));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
         outdated.add(new Home(PARTITION, 1));
         for (int i = 0; i < 6; i++) {
             Key key = i < 3 ? KEY : new Key(("c:" + i).getBytes(UTF_8));
@@ -334,7 +341,7 @@ class HomesTest {
         }
         goOn.countDown();
         for (CompletableFuture<Written> write : writes) {
-            Written unused = write.get(10, TimeUnit.SECONDS);
+            Written unused = write.get(60, TimeUnit.SECONDS);
         }
         assertEquals(4, model.inspect(KEY.item()).snapshot().orElseThrow().version());
         assertTrue(batches.stream().anyMatch(batch -> batch.size() > 1), batches::toString);
@@ -345,7 +352,7 @@ class HomesTest {
         return () -> {
             inWork.countDown();
             try {
-                assertTrue(goOn.await(10, TimeUnit.SECONDS));
+                assertTrue(goOn.await(60, TimeUnit.SECONDS));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

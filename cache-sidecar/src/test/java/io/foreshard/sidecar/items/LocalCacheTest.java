@@ -57,6 +57,6 @@ class LocalCacheTest {
         var watermark = Watermarks.none().of(HOME.partition(), KEY);
         ItemCopy older = new ItemCopy(KEY, null, HOME, 4, ItemCopy.NEVER, 0, watermark);
         boolean unused = local.fill(older, local.token(KEY), 0);
-        changed.get(10, TimeUnit.SECONDS);
+        changed.get(60, TimeUnit.SECONDS);
     }
 }

@@ -57,11 +57,15 @@ class MovingItemTest {
     private final AtomicReference<Runnable> instead = new AtomicReference<>();
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final Homes homes;
+    private Homes homes;
 
     MovingItemTest() {
         source.initialize(rule);
         target.initialize(rule);
+        homes = homes(Duration.ofMinutes(5));
+    }
+
+    private Homes homes(Duration freezeWait) {
         HomeMap map = new HomeMap() {
             @Override
             public CompletableFuture<Home> locate(ItemId item) {
@@ -73,8 +77,8 @@ class MovingItemTest {
                 return locate(item);
             }
         };
-        Routing routing = new Routing(FREEZE_WAIT, Duration.ofMinutes(5), Duration.ofMillis(2), Duration.ofMillis(50));
-        homes = new Homes(
+        Routing routing = new Routing(freezeWait, Duration.ofMinutes(5), Duration.ofMillis(2), Duration.ofMillis(50));
+        return new Homes(
                 Map.of(OLD, forgetful(source), NEW, target),
                 map,
                 new Homes.Settings(Set.of(), routing, 2, 2, 100, StoreWrites::direct),
@@ -115,11 +119,11 @@ class MovingItemTest {
     }
 
     private static Home homeOf(CompletableFuture<Written> write) throws Exception {
-        return write.get(10, TimeUnit.SECONDS).home();
+        return write.get(60, TimeUnit.SECONDS).home();
     }
 
     private String value() throws Exception {
-        ItemCopy copy = homes.read(List.of(KEY)).get(0).get(10, TimeUnit.SECONDS);
+        ItemCopy copy = homes.read(List.of(KEY)).get(0).get(60, TimeUnit.SECONDS);
         ItemValue.StringValue text = assertInstanceOf(ItemValue.StringValue.class, copy.valueAt(0));
         return new String(text.bytes().array(), UTF_8);
     }
@@ -157,11 +161,13 @@ class MovingItemTest {
 
     @Test
     void a_write_to_an_item_that_stays_frozen_is_told_to_try_again_when_the_bound_is_reached() throws Exception {
-        Written unused = increment().get(10, TimeUnit.SECONDS);
+        homes.close();
+        homes = homes(FREEZE_WAIT);
+        Written unused = increment().get(60, TimeUnit.SECONDS);
         ItemSnapshot copy = freeze();
         long began = System.nanoTime();
         ExecutionException failure =
-                assertThrows(ExecutionException.class, () -> increment().get(10, TimeUnit.SECONDS));
+                assertThrows(ExecutionException.class, () -> increment().get(60, TimeUnit.SECONDS));
         long millis = (System.nanoTime() - began) / 1_000_000;
         HomeException reported = assertInstanceOf(HomeException.class, failure.getCause());
         assertTrue(String.valueOf(reported.getMessage()).startsWith("TRYAGAIN "), reported.toString());
@@ -172,7 +178,7 @@ class MovingItemTest {
 
     @Test
     void who_goes_by_an_old_map_is_led_to_the_new_home() throws Exception {
-        Written unused = increment().get(10, TimeUnit.SECONDS);
+        Written unused = increment().get(60, TimeUnit.SECONDS);
         finish(freeze());
         entry.set(rule.homeOf(ITEM.customerId()));
         assertEquals(NEW, homeOf(increment()).partition());

@@ -49,10 +49,11 @@ class ReadPathTest {
     /** By how much the clock of this process is ahead. */
     private volatile Duration ahead = Duration.ZERO;
 
-    private final InstantSource clock = () -> Instant.now().plus(ahead);
+    private final Instant start = Instant.now();
+    private final InstantSource clock = () -> start.plus(ahead);
     private final Watermarks watermarks = new Watermarks(Set.of(HOME), new Streams(1));
     private final Routing routing =
-            new Routing(Duration.ZERO, Duration.ofSeconds(5), Duration.ofMillis(1), Duration.ofMillis(10));
+            new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofMillis(1), Duration.ofMillis(10));
     private final DefaultRule rule = new DefaultRule(List.of(HOME), 1);
     private final ModelPartitionStore store = new ModelPartitionStore(HOME, clock, Duration.ofMinutes(1));
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -109,7 +110,7 @@ class ReadPathTest {
     private Tier read() throws Exception {
         return reads().read(List.of(KEY), false)
                 .get(0)
-                .get(10, TimeUnit.SECONDS)
+                .get(60, TimeUnit.SECONDS)
                 .tier();
     }
 
@@ -133,7 +134,7 @@ class ReadPathTest {
     void a_strict_read_asks_the_home_whatever_caches_hold() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         Lookup strict = reads().read(List.of(KEY), true).get(0);
-        assertEquals(Tier.REMOTE_HOME, strict.get(10, TimeUnit.SECONDS).tier());
+        assertEquals(Tier.REMOTE_HOME, strict.get(60, TimeUnit.SECONDS).tier());
     }
 
     @Test
@@ -175,12 +176,13 @@ class ReadPathTest {
     }
 
     /** The model, whose first answer to a read arrives late. */
-    private PartitionStore withLateAnswer(CountDownLatch arrives) {
+    private PartitionStore withLateAnswer(CountDownLatch asked, CountDownLatch arrives) {
         AtomicBoolean first = new AtomicBoolean(true);
         return (PartitionStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {PartitionStore.class}, (proxy, method, arguments) -> {
                     Object answer = method.invoke(store, arguments);
                     if (method.getName().equals("readUpTo") && first.getAndSet(false)) {
+                        asked.countDown();
                         arrives.await();
                     }
                     return answer;
@@ -189,19 +191,21 @@ class ReadPathTest {
 
     @Test
     void a_read_does_not_wait_for_an_answer_that_is_older_than_the_bound() throws Exception {
+        CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch arrives = new CountDownLatch(1);
-        try (Homes slow = homes(withLateAnswer(arrives))) {
+        try (Homes slow = homes(withLateAnswer(asked, arrives))) {
             ReadPath reads = reads(slow, Duration.ofMillis(100));
             Lookup first = reads.read(List.of(KEY), false).get(0);
             Lookup joined = reads.read(List.of(KEY), false).get(0);
-            TimeUnit.MILLISECONDS.sleep(150);
+            asked.await();
+            ahead = Duration.ofMillis(150);
             Lookup later = reads.read(List.of(KEY), false).get(0);
-            assertEquals(Tier.REMOTE_HOME, later.get(2, TimeUnit.SECONDS).tier());
+            assertEquals(Tier.REMOTE_HOME, later.get(60, TimeUnit.SECONDS).tier());
             assertFalse(first.isDone() || joined.isDone());
             arrives.countDown();
             assertSame(
-                    first.get(2, TimeUnit.SECONDS).copy(),
-                    joined.get(2, TimeUnit.SECONDS).copy());
+                    first.get(60, TimeUnit.SECONDS).copy(),
+                    joined.get(60, TimeUnit.SECONDS).copy());
         }
     }
 

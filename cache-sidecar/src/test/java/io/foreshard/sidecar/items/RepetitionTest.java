@@ -18,6 +18,7 @@ import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore.Write;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,8 @@ class RepetitionTest {
     /** Its answer was lost, and it is sent again as it was. */
     @Test
     void a_batch_that_is_done_twice_leaves_what_it_left_the_first_time() {
-        ModelPartitionStore store = new ModelPartitionStore(HOME, InstantSource.system(), Duration.ofMinutes(1));
+        ModelPartitionStore store =
+                new ModelPartitionStore(HOME, InstantSource.fixed(Instant.now()), Duration.ofMinutes(1));
         store.initialize(new DefaultRule(List.of(HOME), 1));
         int shared = 0;
         for (int seed = 0; seed < 30_000; seed++) {

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,9 @@ class ShadowsTest {
             return locate(item);
         }
     };
-    private final Shadows shadows = new Shadows(Map.of(HERE, store), map, key -> allowed, new SimpleMeterRegistry());
+    private final AtomicLong nanos = new AtomicLong();
+    private final Shadows shadows =
+            new Shadows(Map.of(HERE, store), map, key -> allowed, new SimpleMeterRegistry(), nanos::get);
 
     @BeforeEach
     void install() {
@@ -154,6 +157,7 @@ class ShadowsTest {
         awaitReads(1);
         TimeUnit.MILLISECONDS.sleep(200);
         assertEquals(1, store.inspect(ITEM).shadowReads(), "not twice in a moment");
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(200));
         shadows.demanded(KEY);
         awaitReads(2);
     }

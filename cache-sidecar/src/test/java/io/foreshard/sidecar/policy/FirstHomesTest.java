@@ -53,15 +53,14 @@ class FirstHomesTest {
                         new CustomerAssignments(unused, Map.of()),
                         Map.of(),
                         (trigger, item, from, to, reason, ifFailed) -> {
-                            sent.add(to);
                             ifFailed.accept(new IllegalStateException("not authorized"));
+                            sent.add(to);
                         },
                         PartitionChooser.ignoringStates(topology))) {
             homes.find(DELETED);
-            assertEquals(ALLOWED, sent.poll(10, TimeUnit.SECONDS));
-            TimeUnit.MILLISECONDS.sleep(100); // the failure is taken in behind the call
+            assertEquals(ALLOWED, sent.poll(60, TimeUnit.SECONDS));
             homes.find(DELETED);
-            assertEquals(ALLOWED, sent.poll(2, TimeUnit.SECONDS));
+            assertEquals(ALLOWED, sent.poll(60, TimeUnit.SECONDS));
         }
     }
 }
