@@ -42,7 +42,7 @@ class ReleasedConsumersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1", "0.2", "0.3"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
     @SuppressWarnings("try")
     void everyRecordThatTheReleaseKnowsIsRead(String release) throws Exception {
         try (URLClassLoader jar =
