@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A foreshard.yaml with every option of a release is still accepted. */
 @ParameterizedClass(name = "release {0}")
-@ValueSource(strings = {"0.1", "0.2", "0.3"})
+@ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
 class ReleasedOptionsTest {
 
     private final String yaml;
