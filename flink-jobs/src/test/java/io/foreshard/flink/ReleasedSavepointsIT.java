@@ -1,5 +1,6 @@
 package io.foreshard.flink;
 
+import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,6 +12,7 @@ import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
 import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.PreviousRun;
+import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -51,6 +54,7 @@ class ReleasedSavepointsIT {
     private static Deployment release01;
     private static Deployment release02;
     private static Deployment release03;
+    private static Deployment release04;
     private static InMemoryReporter reporter;
 
     /** What a job needs to continue as it ran in one release. The savepoints name the topics with their prefix. */
@@ -72,6 +76,7 @@ class ReleasedSavepointsIT {
         release01 = Deployment.of("0.1", "", "us-east", "eu-west", "ap-northeast");
         release02 = Deployment.of("0.2", "rel2.", "us-east", "eu-west");
         release03 = Deployment.of("0.3", "rel3.", "us-east", "eu-west");
+        release04 = Deployment.of("0.4", "rel4.", "us-east", "eu-west");
     }
 
     @AfterAll
@@ -79,6 +84,7 @@ class ReleasedSavepointsIT {
         release01.topics().close();
         release02.topics().close();
         release03.topics().close();
+        release04.topics().close();
         flink.close();
         kafka.close();
     }
@@ -108,6 +114,19 @@ class ReleasedSavepointsIT {
         assertEquals("us-east-1", run.getHomePartition());
         assertEquals(3, run.getHomeEpoch());
         assertEquals(new PreviousRun("us-east", 1798378665323L, 1798378665583L, 3L), run.getPrevious());
+    }
+
+    /** This release also counts the accesses from each region over all runs. */
+    @Test
+    void theAnalyzerOfRelease04KnowsTheItemsHomeItsPreviousRunAndItsAnswers() throws Exception {
+        AccessRun run = runAfterAccess(release04, new ItemId("41", "shop"), "eu-west");
+        assertEquals("us-east-1", run.getHomePartition());
+        assertEquals(4, run.getHomeEpoch());
+        assertEquals(new PreviousRun("us-east", 1798627557955L, 1798627558557L, 3L), run.getPrevious());
+        assertEquals(
+                Map.of("us-east", 3L, "eu-west", 1L),
+                run.getAnswers().getRegions().stream()
+                        .collect(toMap(RegionAnswers::getRegion, RegionAnswers::getAccesses)));
     }
 
     /** The item had been at its first home since its first access, at 1797872043206. */
@@ -140,11 +159,21 @@ class ReleasedSavepointsIT {
         assertEquals(1, stay.getAccesses());
     }
 
+    /** The item had one access, at 1798627290265. */
+    @Test
+    void thePlannerOfRelease04KnowsWhatTheItemsStayHasBrought() throws Exception {
+        LedgerEntry stay = stayAfterMove(release04, new ItemId("back", "profile"), "eu-west");
+        assertEquals("s:back:profile:1798627290265", stay.getId());
+        assertEquals(LedgerKind.STAY, stay.getKind());
+        assertEquals("us-east", stay.getRegion());
+        assertEquals(1, stay.getAccesses());
+    }
+
     /** Dashboards and alerts name these metrics. Only running jobs show that a name in the source also reaches a reporter. */
     @Test
     void theRunningJobsReportEveryReleasedMetric() throws Exception {
         Set<String> missing = new TreeSet<>();
-        for (String release : List.of("0.1", "0.2", "0.3")) {
+        for (String release : List.of("0.1", "0.2", "0.3", "0.4")) {
             missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
         }
         assertFalse(missing.isEmpty());
