@@ -7,6 +7,8 @@ import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.LogTail;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.Programs;
+import io.foreshard.servers.RedisOptions;
+import io.foreshard.servers.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,15 +21,20 @@ import java.util.List;
  *
  * @param release the release's number
  * @param kind the kind of its partitions, or of most of them: {@code postgres} or {@code redis}
+ * @param name sets the folders, databases and topics of one test apart from those of all others
  */
-record Fixture(String release, String kind) {
+record Fixture(String release, String kind, String name) {
 
-    Path file(String name) {
-        return Path.of("src/test/resources/released", release, kind, name).toAbsolutePath();
+    Fixture(String release, String kind) {
+        this(release, kind, release + "-" + kind);
     }
 
-    String text(String name) throws IOException {
-        return Files.readString(file(name));
+    Path file(String fileName) {
+        return Path.of("src/test/resources/released", release, kind, fileName).toAbsolutePath();
+    }
+
+    String text(String fileName) throws IOException {
+        return Files.readString(file(fileName));
     }
 
     /** The folder with records of the release's topics. It belongs to the test of their encoding. */
@@ -36,7 +43,7 @@ record Fixture(String release, String kind) {
     }
 
     String database(String partition) {
-        return partition.replace('-', '_') + "_" + release.replace('.', '_');
+        return (partition + "_" + name).replaceAll("[-.]", "_");
     }
 
     /** Restores the dump of each partition into a new database, and returns the partitions as lines of foreshard.yaml. */
@@ -52,6 +59,21 @@ record Fixture(String release, String kind) {
                             .formatted(partition, partition.replaceAll("-1$", ""), postgres.port(), database));
         }
         return settings.toString();
+    }
+
+    /** Starts a Redis with the saved partitions. */
+    RedisServer restoreRedis(Path folder) throws IOException {
+        return startRedis(
+                folder,
+                "dump.rdb",
+                RedisOptions.relaxedStore().with("appendonly", "no").with("databases", "2"));
+    }
+
+    /** Starts a Redis on a copy of a dump, below the folder. */
+    RedisServer startRedis(Path folder, String dump, RedisOptions options) throws IOException {
+        Path data = Files.createDirectories(folder.resolve(name + "-" + dump));
+        Files.copy(file(dump), data.resolve("dump.rdb"));
+        return RedisServer.start(data, options);
     }
 
     private static void run(PostgresServer postgres, Path logs, String program, String... arguments) throws Exception {

@@ -109,6 +109,12 @@ final class ReleasedDeployment implements AutoCloseable {
         return deployment;
     }
 
+    /** Calls {@link #loadKeys}, and runs {@code foreshard init} as an upgrade does. */
+    void load(String pairs, int ruleEpoch) throws Exception {
+        loadKeys(pairs, ruleEpoch);
+        run("init");
+    }
+
     /**
      * Puts keys into etcd, all but those that belonged to processes of that time. What a restored snapshot would keep is
      * made up for: deadlines lie ahead, the default rule has the epoch that it had, which is the revision that wrote it, and
@@ -118,7 +124,7 @@ final class ReleasedDeployment implements AutoCloseable {
      * @param pairs a key, its value in the next line, and so on
      * @param ruleEpoch at least 2, the first revision of an empty etcd
      */
-    void load(String pairs, int ruleEpoch) throws Exception {
+    void loadKeys(String pairs, int ruleEpoch) throws Exception {
         Map<String, String> keys = new LinkedHashMap<>();
         for (Iterator<String> lines = pairs.lines().iterator(); lines.hasNext(); ) {
             keys.put(lines.next(), lines.next());
@@ -140,7 +146,6 @@ final class ReleasedDeployment implements AutoCloseable {
             put(Map.of(entry.getKey(), value.replace("\"base\":0", "\"base\":" + RELEASED_EPOCHS)));
         }
         run("epochs", "--raise-above", RELEASED_EPOCHS);
-        run("init");
     }
 
     /** Writes the saved records of a release, one file per topic, to the topics that {@link #load} has created. */
@@ -151,11 +156,7 @@ final class ReleasedDeployment implements AutoCloseable {
             for (Topic topic : Topic.values()) {
                 Path file = saved.resolve(topic.topicName() + ".jsonl");
                 for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-                    JsonNode record = json.readTree(line);
-                    sent.add(producer.send(new ProducerRecord<>(
-                            nameOf(topic),
-                            record.path("key").binaryValue(),
-                            record.path("value").binaryValue())));
+                    sent.add(producer.send(recordOf(topic, json.readTree(line))));
                 }
             }
         }
@@ -163,6 +164,18 @@ final class ReleasedDeployment implements AutoCloseable {
         for (Future<RecordMetadata> each : sent) {
             each.get();
         }
+    }
+
+    /** Headers that are saved as text are left out, because only the analyzer reads them. */
+    private ProducerRecord<byte[], byte[]> recordOf(Topic topic, JsonNode saved) throws IOException {
+        var record = new ProducerRecord<>(
+                nameOf(topic),
+                saved.path("key").binaryValue(),
+                saved.path("value").binaryValue());
+        for (Map.Entry<String, JsonNode> header : saved.path("headersBase64").properties()) {
+            record.headers().add(header.getKey(), header.getValue().binaryValue());
+        }
+        return record;
     }
 
     /** Writes one record as it is. */
@@ -221,6 +234,10 @@ final class ReleasedDeployment implements AutoCloseable {
         return ForeshardConfiguration.load(configuration);
     }
 
+    String sidecarUri() {
+        return "redis://127.0.0.1:" + ports.get(0).port();
+    }
+
     /** A connection whose reads are strict. */
     Jedis connect() {
         Jedis sidecar = new Jedis("127.0.0.1", ports.get(0).port(), 20_000);
@@ -272,6 +289,10 @@ final class ReleasedDeployment implements AutoCloseable {
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("(_bucket)?[{ ]", 2)[0])
                 .collect(Collectors.toSet());
+    }
+
+    double sidecarMetric(String name) throws IOException {
+        return PrometheusText.sum(PrometheusText.read(ports.get(1).port()), name, "");
     }
 
     /** Returns what the console answers at a route below {@code /api/v1/}, or why it does not answer. */

@@ -76,7 +76,7 @@ class ReleasedStoresIT {
     @Test
     void redisPartitionsOfRelease01() throws Exception {
         Fixture fixture = new Fixture("0.1", "redis");
-        try (RedisServer redis = restoreRedis(fixture)) {
+        try (RedisServer redis = fixture.restoreRedis(folder.path())) {
             String settings = TWO_REGIONS + """
                     partitions:
                       redis-a: {region: us-east, kind: redis, host: 127.0.0.1, port: %1$d, database: 0}
@@ -128,13 +128,13 @@ class ReleasedStoresIT {
         List<String> partitions = List.of("us-east-1", "eu-west-1");
         String restored = fixture.restore(postgres, folder.path(), partitions);
         StoredShop shop = new StoredShop(fixture, postgres, partitions);
-        StoredAnswers answers = new StoredAnswers(fixture);
+        StoredAnswers answers = new StoredAnswers(fixture, "answers.jsonl");
         List<StoredItem.Line> manifest = StoredItem.manifest(fixture.text("manifest.jsonl"));
         assertEquals(5, shop.homes().size());
         assertEquals(25, answers.size());
         assertEquals(54, manifest.size());
         assertTrue(shop.holds("us-east-1", "42"), "the customer's cooldown is parked");
-        try (RedisServer redis = restoreRedis(fixture);
+        try (RedisServer redis = fixture.restoreRedis(folder.path());
                 RedisServer cache = RedisServer.start(folder.resolve("cache"), RedisOptions.cache(16 << 20))) {
             String settings = TWO_REGIONS + restored + """
                       eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
@@ -163,10 +163,7 @@ class ReleasedStoresIT {
                     deployment.await(
                             held + " to move", () -> deployment.home(held).equals("eu-west-1"));
                 }
-                String oldCopies = "SELECT count(*) FROM foreshard_tables.away";
-                deployment.await(
-                        "the parked cooldowns to end",
-                        () -> StoredAnswers.query(shop, "us-east-1", oldCopies).equals("0"));
+                awaitNoOldCopy(deployment, shop);
                 move(deployment, shop, Map.of("41", "eu-west-1", "42", "us-east-1"));
                 requireShop(deployment, shop);
                 requireAll(deployment, manifest);
@@ -177,6 +174,71 @@ class ReleasedStoresIT {
         }
     }
 
+    @Test
+    void stampsCacheAndExportOfRelease04() throws Exception {
+        Fixture fixture = new Fixture("0.4", "postgres");
+        List<String> partitions = List.of("us-east-1", "eu-west-1");
+        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), partitions);
+        StoredShop shop = new StoredShop(fixture, postgres, partitions);
+        StoredAnswers answers = new StoredAnswers(fixture, "answers.jsonl");
+        List<StoredItem.Line> manifest = StoredItem.manifest(fixture.text("manifest.jsonl"));
+        assertEquals(6, shop.homes().size());
+        assertEquals(27, answers.size());
+        assertEquals(44, manifest.size());
+        try (RedisServer redis = fixture.restoreRedis(folder.path());
+                StoredCache cache = new StoredCache(fixture, folder.path());
+                var deployment = deploy(fixture, "/foreshard", settings + Release04.settings(redis, cache))) {
+            deployment.load(Release04.keys(fixture, postgres, redis), Release04.RULE_EPOCH);
+            deployment.loadTopics(fixture.topics());
+            deployment.startServices();
+            Release04.requireStampsPoliciesAndErasures(deployment);
+            StoredCache.requireFound(deployment, manifest, Release04.STANDING_COPIES);
+            requireAll(deployment, manifest);
+            requireItemsAndHomes(
+                    deployment,
+                    manifest.stream().filter(line -> !line.home().isEmpty()).toList());
+            requireShop(deployment, shop);
+            Release04.requireLookUps(deployment);
+            answers.requireAll(deployment, shop);
+
+            deployment.run("tables", "install", "shop");
+            Release04.damageAndImport(deployment, fixture, shop, manifest);
+            answers.requireAll(deployment, shop);
+            Release04.requireHeldMoveAborted(deployment);
+            awaitNoOldCopy(deployment, shop);
+            move(deployment, shop, Map.of("41", "eu-west-1", "42", "us-east-1"));
+            requireShop(deployment, shop);
+            requireAll(deployment, manifest);
+            requireStampsAndOneHome(deployment);
+        }
+    }
+
+    /** No executor runs, since it would delete the old copies. */
+    @Test
+    void rowsThatRelease04HasSetAsideReturnWhenTheirHomeIsLost() throws Exception {
+        Fixture fixture = new Fixture("0.4", "postgres", "0.4-lost");
+        List<String> surviving = List.of("us-east-1");
+        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), surviving);
+        StoredShop shop = new StoredShop(fixture, postgres, surviving);
+        StoredAnswers answers = new StoredAnswers(fixture, "set-aside.jsonl");
+        assertEquals(2, answers.size());
+        assertFalse(shop.holds("us-east-1", "42"), "the customer's rows are set aside");
+        try (RedisServer redis = fixture.restoreRedis(folder.path());
+                StoredCache cache = new StoredCache(fixture, folder.path());
+                var deployment = deploy(fixture, "/foreshard", settings + Release04.settings(redis, cache))) {
+            deployment.loadKeys(Release04.keys(fixture, postgres, redis), Release04.RULE_EPOCH);
+            deployment.run("reconcile", "--repair", "--yes", "--lost", "eu-west-1");
+            answers.requireAll(deployment, shop);
+        }
+    }
+
+    private static void awaitNoOldCopy(ReleasedDeployment deployment, StoredShop shop) throws Exception {
+        String oldCopies = "SELECT count(*) FROM foreshard_tables.away";
+        deployment.await(
+                "the parked cooldowns to end",
+                () -> StoredAnswers.query(shop, "us-east-1", oldCopies).equals("0"));
+    }
+
     /** Some counters appear with their first event, so this causes a refused command and a dead letter. The old requests in Kafka are refused. */
     private static void requireReleasedMetrics(ReleasedDeployment deployment) throws Exception {
         try (Jedis sidecar = deployment.connect()) {
@@ -184,7 +246,7 @@ class ReleasedStoresIT {
         }
         deployment.write(Topic.MIGRATION_REQUESTS, new byte[] {1, 2, 3});
         Set<String> missing = new TreeSet<>();
-        for (String release : List.of("0.1", "0.2", "0.3")) {
+        for (String release : List.of("0.1", "0.2", "0.3", "0.4")) {
             missing.addAll(Files.readAllLines(Path.of("src/test/resources/released", release, "metrics.txt")));
         }
         assertFalse(missing.isEmpty());
@@ -208,16 +270,8 @@ class ReleasedStoresIT {
         }
     }
 
-    private static RedisServer restoreRedis(Fixture fixture) throws IOException {
-        Path data = Files.createDirectories(folder.resolve("redis-" + fixture.release()));
-        Files.copy(fixture.file("dump.rdb"), data.resolve("dump.rdb"));
-        return RedisServer.start(
-                data, RedisOptions.relaxedStore().with("appendonly", "no").with("databases", "2"));
-    }
-
     private static ReleasedDeployment deploy(Fixture fixture, String prefix, String settings) throws IOException {
-        return ReleasedDeployment.start(
-                folder.resolve(fixture.release() + "-" + fixture.kind()), kafka, prefix, settings);
+        return ReleasedDeployment.start(folder.resolve(fixture.name()), kafka, prefix, settings);
     }
 
     /** A sidecar may name an outdated home for a moment, so this waits for the right one. */

@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 
 /** Questions to the console and to the partitions, each with the answer that the release gave. */
 final class StoredAnswers {
@@ -19,9 +20,9 @@ final class StoredAnswers {
     private final List<JsonNode> questions = new ArrayList<>();
 
     /** Leaves out the answers that hold only until the cooldowns end. */
-    StoredAnswers(Fixture fixture) throws IOException {
+    StoredAnswers(Fixture fixture, String file) throws IOException {
         ObjectMapper json = new ObjectMapper();
-        for (String line : fixture.text("answers.jsonl").lines().toList()) {
+        for (String line : fixture.text(file).lines().toList()) {
             JsonNode question = json.readTree(line);
             if (!question.path("what").asText().contains("(until ")) {
                 questions.add(question);
@@ -50,17 +51,21 @@ final class StoredAnswers {
         }
     }
 
-    /** Returns the value that a statement selects, the empty text if there is none, or the SQLSTATE of its error. Nothing is committed. */
+    /** Returns what the statements select, the empty text if there is nothing, or the SQLSTATE of their error. Nothing is committed. */
     static String query(StoredShop shop, String partition, String sql) throws SQLException {
         try (Connection connection = shop.connect(partition);
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             try {
-                if (!statement.execute(sql)) {
+                boolean selects = statement.execute(sql);
+                while (!selects && statement.getUpdateCount() >= 0) {
+                    selects = statement.getMoreResults();
+                }
+                if (!selects) {
                     return "";
                 }
                 try (ResultSet result = statement.getResultSet()) {
-                    return result.next() ? Objects.toString(result.getString(1), "") : "";
+                    return text(result);
                 }
             } catch (SQLException refused) {
                 return String.valueOf(refused.getSQLState());
@@ -68,6 +73,19 @@ final class StoredAnswers {
                 connection.rollback();
             }
         }
+    }
+
+    /** The answers were saved as psql prints them, with a line for each row and bars between the columns. */
+    private static String text(ResultSet result) throws SQLException {
+        StringJoiner rows = new StringJoiner("\n");
+        while (result.next()) {
+            StringJoiner row = new StringJoiner("|");
+            for (int column = 1; column <= result.getMetaData().getColumnCount(); column++) {
+                row.add(Objects.toString(result.getString(column), ""));
+            }
+            rows.add(row.toString());
+        }
+        return rows.toString();
     }
 
     /** A later release may add fields to an object, and objects to a list. */

@@ -13,13 +13,14 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.function.Executable;
 import org.postgresql.util.PSQLException;
 
-/** The table group {@code shop} of a fixture, checked in plain SQL as an application would use it. Nothing is committed. */
+/** The table group {@code shop} of a fixture, checked in plain SQL as an application would use it. The checks commit nothing. */
 final class StoredShop {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -81,6 +82,19 @@ final class StoredShop {
     boolean holds(String partition, String customer) throws SQLException {
         return query(partition, customer, "SELECT count(*) FROM public.customers WHERE id = ?")
                 .equals("1");
+    }
+
+    /** Changes and deletes rows of every customer, as a faulty application would. No old copy may be in the tables. */
+    void damageRows() throws SQLException {
+        int damaged = 0;
+        for (String partition : partitions) {
+            try (Connection connection = connect(partition);
+                    Statement statement = connection.createStatement()) {
+                damaged += statement.executeUpdate("UPDATE public.customers SET balance = 0, photo = NULL");
+                statement.executeUpdate("DELETE FROM public.remarks");
+            }
+        }
+        assertEquals(homes.size(), damaged);
     }
 
     private static void requireRefused(String home, Executable access) {

@@ -1,0 +1,143 @@
+package io.foreshard.stack.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.homes.Erasures;
+import io.foreshard.controlplane.recovery.Setbacks;
+import io.foreshard.controlplane.recovery.StoreRegister;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.policy.PolicyVersion;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.servers.PostgresServer;
+import io.foreshard.servers.RedisServer;
+import io.foreshard.stack.DirectStores;
+import io.foreshard.workflows.policies.PolicyTopic;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.util.SafeEncoder;
+
+/** Describes the saved deployment of release 0.4, and checks the kinds of data that no earlier release has stored. */
+final class Release04 {
+
+    static final int RULE_EPOCH = 4;
+    static final int STANDING_COPIES = 16;
+
+    private static final String DEPLOYMENT = "eec660f3-a9d9-4493-ba31-1c938f3d2a4f";
+    private static final long STAMP_EPOCH = 397;
+    private static final Map<String, Long> POLICY_VERSIONS = Map.of(
+            "germany", 1798627312054L,
+            "slow", 1798627323981L,
+            "free", 1798627334028L,
+            "pin", 1798627340847L,
+            "removed", 1798627352758L);
+
+    private Release04() {}
+
+    /** Returns the lines of foreshard.yaml that follow the PostgreSQL partitions. */
+    static String settings(RedisServer redis, StoredCache cache) {
+        return """
+                  eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
+                caches: {us-east: {host: 127.0.0.1, port: %d}}
+                tables:
+                  shop:
+                    key: customer_id
+                    tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
+                    shared: [products]
+                    stay: [audit_log]
+                    ignore: [products.created_at]
+                    lookUps: [lower(customers.email), orders.id]
+                sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
+                controlGroup: {share: 0}
+                """.formatted(redis.port(), cache.port());
+    }
+
+    /** Returns the keys of etcd. An upgrade leaves the stores at their addresses, so etcd must know them by those that they have in the test. */
+    static String keys(Fixture fixture, PostgresServer postgres, RedisServer redis) throws IOException {
+        return fixture.text("keys.txt")
+                .replace(":64700/us_east_1", ":" + postgres.port() + "/" + fixture.database("us-east-1"))
+                .replace(":64700/eu_west_1", ":" + postgres.port() + "/" + fixture.database("eu-west-1"))
+                .replace(":64712/0", ":" + redis.port() + "/0");
+    }
+
+    static void requireLookUps(ReleasedDeployment deployment) {
+        try (Jedis sidecar = deployment.connect()) {
+            assertEquals("42", find(sidecar, "customers.email:shop", "MAIL-42@example.org"));
+            assertEquals("41", find(sidecar, "orders.id:shop", "17d63b16-25c8-16c2-2647-a73e1482372b"));
+        }
+    }
+
+    private static Object find(Jedis sidecar, String column, String value) {
+        return SafeEncoder.encodeObject(sidecar.sendCommand(() -> "FORESHARD.FIND".getBytes(UTF_8), column, value));
+    }
+
+    /** The stores have restarted, and their audit aborts every undecided migration of which they have no record. */
+    static void requireHeldMoveAborted(ReleasedDeployment deployment) throws Exception {
+        String held = "held:profile";
+        deployment.await(
+                "the held move to end",
+                () -> deployment.run("migrations").stream().noneMatch(line -> line.startsWith(held + "\t")));
+        assertEquals("us-east-1", deployment.home(held));
+    }
+
+    /** Deletes every key and damages every customer's rows, and then imports the release's export. */
+    static void damageAndImport(
+            ReleasedDeployment deployment, Fixture fixture, StoredShop shop, List<StoredItem.Line> manifest)
+            throws Exception {
+        long deleted = 0;
+        try (Jedis sidecar = deployment.connect()) {
+            for (StoredItem.Line line : manifest) {
+                sidecar.select(line.database());
+                deleted += sidecar.del(line.key());
+            }
+        }
+        assertEquals(40, deleted);
+        shop.damageRows();
+        deployment.run(
+                "import", fixture.file("export").toString(), "--sidecar", deployment.sidecarUri(), "--overwrite");
+    }
+
+    static void requireStampsPoliciesAndErasures(ReleasedDeployment deployment) throws Exception {
+        try (DirectStores stores = DirectStores.open(deployment.configuration())) {
+            requireRenewedStamps(deployment, stores);
+            requirePolicyVersions(deployment, stores);
+            Erasures erasures = new Erasures(stores.etcd());
+            assertEquals(288, erasures.erasedAt("gone", Optional.empty()));
+            assertEquals(288, erasures.erasedAt("gone", Optional.of("shop")));
+            assertEquals(303, erasures.erasedAt("again", Optional.empty()));
+        }
+    }
+
+    /** A store whose stamp is not read would seem to have gone back. */
+    private static void requireRenewedStamps(ReleasedDeployment deployment, DirectStores stores) throws Exception {
+        StoreRegister register = new StoreRegister(stores.etcd());
+        for (PartitionId partition : stores.byPartition().keySet()) {
+            deployment.await(
+                    "a new stamp of " + partition,
+                    () -> register.read().known().of(partition).orElseThrow().confirmed() > STAMP_EPOCH);
+            assertEquals(Optional.empty(), new Setbacks(stores.etcd()).of(partition));
+        }
+        assertEquals(DEPLOYMENT, register.read().known().deployment());
+    }
+
+    /** A record of the topic whose header is not read would become a new version of its policy. */
+    private static void requirePolicyVersions(ReleasedDeployment deployment, DirectStores stores) {
+        PolicyVersions inEtcd = new PolicyRegister(stores.etcd()).read().versions();
+        assertEquals(POLICY_VERSIONS, numbers(inEtcd));
+        try (PolicyTopic topic = new PolicyTopic(deployment.configuration().kafka(), new Region("us-east"))) {
+            PolicyTopic.Content content = topic.read();
+            assertEquals(List.of(), content.unreadable());
+            assertEquals(POLICY_VERSIONS, numbers(PolicyVersions.NONE.importing(content.policies())));
+        }
+    }
+
+    private static Map<String, Long> numbers(PolicyVersions versions) {
+        return versions.byName().values().stream().collect(toMap(PolicyVersion::name, PolicyVersion::number));
+    }
+}
