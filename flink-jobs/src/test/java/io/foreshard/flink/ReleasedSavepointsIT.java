@@ -16,6 +16,7 @@ import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
+import io.foreshard.servers.SharedKafka;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -70,7 +71,7 @@ class ReleasedSavepointsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        kafka = KafkaServer.start(folder.resolve("kafka"));
+        kafka = SharedKafka.get();
         reporter = InMemoryReporter.create();
         flink = JobCluster.start(folder.resolve("checkpoints"), reporter.addToConfiguration(new Configuration()));
         release01 = Deployment.of("0.1", "", "us-east", "eu-west", "ap-northeast");
@@ -86,7 +87,6 @@ class ReleasedSavepointsIT {
         release03.topics().close();
         release04.topics().close();
         flink.close();
-        kafka.close();
     }
 
     /** The item had moved at epoch 81, after 15 accesses from another region within 28 seconds. */

@@ -314,7 +314,8 @@ final class ReleasedDeployment implements AutoCloseable {
 
     @Override
     public void close() {
-        services.forEach(ChildProcess::close);
+        // Nothing is read afterwards, so the processes need no time to stop in order.
+        services.forEach(ChildProcess::kill);
         etcd.close();
         ports.forEach(PortLease::close);
     }

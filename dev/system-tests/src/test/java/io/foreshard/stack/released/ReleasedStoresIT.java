@@ -54,6 +54,7 @@ class ReleasedStoresIT {
     @AfterAll
     static void stop() {
         postgres.close();
+        kafka.kill(); // An orderly stop would write every topic to disk first.
         kafka.close();
         folder.close();
     }
