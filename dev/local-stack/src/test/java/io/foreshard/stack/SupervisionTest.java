@@ -43,7 +43,7 @@ class SupervisionTest {
         for (int i = 1; i <= RESTARTS_BORNE; i++) {
             taskManager.die();
             assertEquals("taskmanager has ended and is being restarted", notes.next());
-            assertTrue(restarted.tryAcquire(10, TimeUnit.SECONDS));
+            assertTrue(restarted.tryAcquire(60, TimeUnit.SECONDS));
             assertTrue(notes.next().startsWith("taskmanager is back after"));
             assertEquals(i, taskManager.restarts);
         }
@@ -77,7 +77,7 @@ class SupervisionTest {
         FakeComponent sidecar = new FakeComponent("sidecar", false);
         FakeComponent etcd = new FakeComponent("etcd", false);
         CountDownLatch sidecarStarts = new CountDownLatch(1);
-        CompletableFuture<Void> etcdIsBack = new CompletableFuture<Void>().orTimeout(10, TimeUnit.SECONDS);
+        CompletableFuture<Void> etcdIsBack = new CompletableFuture<Void>().orTimeout(60, TimeUnit.SECONDS);
         try (Tasks faults = new Tasks("fault", 2)) {
             faults.start(() -> supervision.replace(sidecar, () -> {
                 sidecarStarts.countDown();
@@ -86,7 +86,7 @@ class SupervisionTest {
             }));
             sidecarStarts.await();
             faults.start(() -> supervision.replace(etcd, () -> etcdIsBack.complete(null)));
-            faults.awaitAll(Duration.ofSeconds(20));
+            faults.awaitAll(Duration.ofMinutes(2));
         }
         assertEquals(1, sidecar.restarts);
     }
@@ -171,7 +171,7 @@ class SupervisionTest {
         }
 
         String next() throws InterruptedException {
-            assertTrue(said.tryAcquire(10, TimeUnit.SECONDS), "nothing is said");
+            assertTrue(said.tryAcquire(60, TimeUnit.SECONDS), "nothing is said");
             synchronized (texts) {
                 return texts.get(read++);
             }

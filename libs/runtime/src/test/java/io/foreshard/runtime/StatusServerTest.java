@@ -17,27 +17,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class StatusServerTest {
 
-    private static final String MAX_REQUEST_TIME = "sun.net.httpserver.maxReqTime";
-
     private final Supervisor supervisor = new Supervisor(new Resources(), Ticker.SYSTEM, List.of());
     private volatile ProbeResult found = ProbeResult.FINE;
     private final AtomicBoolean ready = new AtomicBoolean();
-
-    @BeforeAll
-    static void allowSlowRequestsOneSecondOnly() {
-        System.setProperty(MAX_REQUEST_TIME, "1");
-    }
-
-    @AfterAll
-    static void restore() {
-        System.clearProperty(MAX_REQUEST_TIME);
-    }
 
     private StatusServer server() {
         return new StatusServer(
@@ -49,21 +35,10 @@ class StatusServerTest {
                 () -> found.require(ready.get(), "it is starting"));
     }
 
-    /** The server drops every request that lasts a second, also one that the machine has delayed. Only such a request is sent again. */
     private static HttpResponse<String> get(StatusServer server, String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
         HttpRequest request = HttpRequest.newBuilder(uri).build();
-        HttpClient client = HttpClient.newHttpClient();
-        while (true) {
-            long began = System.currentTimeMillis();
-            try {
-                return client.send(request, HttpResponse.BodyHandlers.ofString());
-            } catch (IOException e) {
-                if (System.currentTimeMillis() - began < 1_000) {
-                    throw e;
-                }
-            }
-        }
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private static void awaitDropped(Socket socket) throws IOException {
