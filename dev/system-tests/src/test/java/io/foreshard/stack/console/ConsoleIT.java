@@ -1,7 +1,11 @@
 package io.foreshard.stack.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.foreshard.stack.console.ConsolePages.act;
+import static io.foreshard.stack.console.ConsolePages.button;
+import static io.foreshard.stack.console.ConsolePages.card;
+import static io.foreshard.stack.console.ConsolePages.follow;
+import static io.foreshard.stack.console.ConsolePages.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,33 +16,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.HasTextOptions;
-import com.microsoft.playwright.options.AriaRole;
-import com.sun.net.httpserver.HttpServer;
-import io.foreshard.configuration.ForeshardConfiguration;
-import io.foreshard.configuration.document.ConfigurationDocument;
-import io.foreshard.console.ConsoleServer;
-import io.foreshard.core.Region;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.Await;
-import io.foreshard.servers.HealthChecks;
-import io.foreshard.servers.PortLease;
-import io.foreshard.servers.Programs;
-import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.LocalStack;
-import io.foreshard.stack.Progress;
-import io.foreshard.stack.Release;
-import io.foreshard.stack.StackOptions;
-import io.foreshard.stack.StoreKind;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -61,18 +46,18 @@ import redis.clients.jedis.exceptions.JedisDataException;
 @Tag("browser")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("stack")
+@Tag("release")
 class ConsoleIT {
 
-    private static final Region HOME = new Region("us-east");
-    private static final Region FAR = new Region("eu-west");
     private static final String MARKUP = "<img src=x onerror=alert(1)>/../?a=1&b;#\"'";
     private static final int MANY_ITEMS = 1_000;
     private static final double MANY_MOVES_MILLIS = 420_000;
-    private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Resources resources = new Resources();
+    private ConsoleDeployment deployment;
     private LocalStack stack;
     private Chromium chromium;
     private String address;
@@ -80,19 +65,10 @@ class ConsoleIT {
     @BeforeAll
     void start() throws Exception {
         chromium = resources.add(new Chromium());
-        TemporaryFolder folder = resources.add(TemporaryFolder.create("console-it"));
-        stack = resources.add(LocalStack.start(
-                StackOptions.defaults(folder.resolve("run")).with(options -> {
-                    options.regions = List.of(HOME, FAR);
-                    options.roundTrips = Map.of(HOME, Map.of(FAR, Duration.ofMillis(10)));
-                    options.store = StoreKind.REDIS;
-                    options.settings.put("executor.freezeDeadline", "10s");
-                    options.settings.put("controlGroup.share", "0");
-                    options.settings.put("planner.mode", "advise"); // only the tests move items
-                }),
-                Progress.SILENT));
-        address = stack.state().console().orElseThrow();
-        awaitConsole(URI.create(address).getPort());
+        deployment = new ConsoleDeployment(
+                resources, options -> options.settings.put("planner.mode", "advise")); // only the tests move items
+        stack = deployment.stack();
+        address = deployment.address();
     }
 
     @AfterEach
@@ -126,13 +102,13 @@ class ConsoleIT {
     @Test
     @Order(2)
     void anOperatorHoldsCancelsReleasesAndReverses() throws IOException {
-        write("alice:cart");
+        deployment.write("alice:cart");
         Page page = chromium.open(address);
         search(page, "alice");
         act(page, "Hold alice:cart", "an audit");
         assertThat(card(page, "Why it is here")).containsText("an audit");
 
-        foreshard("migrate", "alice:cart", "--to", "eu-west");
+        deployment.foreshard("migrate", "alice:cart", "--to", "eu-west");
         follow(page, "Moves");
         assertThat(card(page, "Open moves").locator(".badge")).hasText("Held");
         assertThat(card(page, "Pauses, holds and drains")).containsText("held by Ana");
@@ -142,7 +118,7 @@ class ConsoleIT {
         assertThat(card(page, "Open moves")).containsText("No move is under way");
         assertHome("alice", "us-east-1");
 
-        foreshard("migrate", "alice:cart", "--to", "eu-west");
+        deployment.foreshard("migrate", "alice:cart", "--to", "eu-west");
         assertThat(card(page, "Open moves").locator(".badge")).hasText("Held");
         act(page, "Release alice:cart", "the audit is over");
         assertThat(card(page, "Open moves").locator(".badge")).hasText("Moved");
@@ -197,21 +173,24 @@ class ConsoleIT {
     @Order(5)
     void theApiAnswersWhatTheCommandsPrint() throws IOException {
         assertEquals(
-                JSON.readTree(foreshard("history", "--customer", "alice", "--json"))
+                JSON.readTree(deployment.foreshard("history", "--customer", "alice", "--json"))
                         .path("moves"),
-                api("history?customer=alice").path("moves"));
+                deployment.api("history?customer=alice").path("moves"));
         assertEquals(
-                explain("alice").path("moves"), api("explain?customer=alice").path("moves"));
-        assertEquals(3, api("history?customer=alice&since=12h").path("moves").size());
+                explain("alice").path("moves"),
+                deployment.api("explain?customer=alice").path("moves"));
+        assertEquals(
+                3,
+                deployment.api("history?customer=alice&since=12h").path("moves").size());
     }
 
     @Test
     @Order(6)
     void markupInAnIdOrAReasonStaysText() throws IOException {
         String key = MARKUP + ":" + MARKUP;
-        write(key);
-        foreshard("policy", "set", "at-home", "--customers", "<b>*", "--regions", "us-east");
-        foreshard("migrate", key, "--to", "eu-west", "--wait", "--reason", MARKUP);
+        deployment.write(key);
+        deployment.foreshard("policy", "set", "at-home", "--customers", "<b>*", "--regions", "us-east");
+        deployment.foreshard("migrate", key, "--to", "eu-west", "--wait", "--reason", MARKUP);
         Page page = chromium.open(address);
         follow(page, key);
         assertThat(page.locator("h1")).hasText(key);
@@ -229,64 +208,8 @@ class ConsoleIT {
 
     @Test
     @Order(7)
-    void withTokensAViewerOnlyReadsAndAnOperatorActsUnderItsName() throws Exception {
-        PortLease port = resources.add(PortLease.take());
-        ConsoleServer server = ConsoleServer.start(withTokens(port.port()), "executor-3", HOME);
-        try (server) {
-            awaitConsole(port.port());
-            Page page = chromium.open("http://127.0.0.1:" + port.port() + "/#/moves");
-            signIn(page, "not-the-token-of-anybody");
-            assertThat(page.locator("main")).containsText("This token is not one of console.users");
-            Chromium.assertUsable(page, "sign-in");
-
-            signIn(page, "the-token-of-a-viewer");
-            assertThat(card(page, "Open moves")).containsText("alice:cart");
-            assertThat(page.locator("footer")).containsText("ben, viewer (read only)");
-            assertThat(page.locator("main button")).hasCount(0);
-            assertEquals(403, page.evaluate("""
-                    () => import('./api.js').then(api => api.post('pause', {reason: 'r'})).catch(error => error.status)"""));
-
-            button(page, "Sign out").click();
-            signIn(page, "the-token-of-an-operator");
-            button(page, "Hold alice:cart").click();
-            Chromium.assertUsable(page, "dialog");
-            page.getByLabel("Reason").fill("with a token");
-            page.getByLabel("Reason").press("Enter");
-            assertThat(card(page, "Pauses, holds and drains")).containsText("held by cleo");
-            act(page, "Release alice:cart", "done");
-        }
-    }
-
-    @Test
-    @Order(8)
-    void anotherPageCannotActThroughTheOperatorsBrowser() throws IOException {
-        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        other.createContext("/", exchange -> {
-            byte[] body = "<!doctype html><title>Another page</title>".getBytes(UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", "text/html");
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        other.start();
-        try {
-            Page page = chromium.open("http://127.0.0.1:" + other.getAddress().getPort() + "/");
-            Object outcomes = page.evaluate("""
-                    async url => (await Promise.allSettled(['no-cors', 'cors'].map(mode => fetch(url, {
-                        mode, method: 'POST', headers: {'Content-Type': 'application/json'},
-                        body: JSON.stringify({by: 'another page', reason: 'a test'})})))).map(one => one.status)""", address + "api/v1/pause");
-            assertEquals(List.of("rejected", "rejected"), outcomes);
-            var unused = chromium.closePages(); // the browser has logged these refusals
-            assertEquals(0, api("status").path("controls").size());
-        } finally {
-            other.stop(0);
-        }
-    }
-
-    @Test
-    @Order(9)
     void thePagesKeepUpWithAThousandMoves() throws IOException {
-        try (Jedis sidecar = sidecar();
+        try (Jedis sidecar = deployment.sidecar();
                 Pipeline pipeline = sidecar.pipelined()) {
             for (int i = 0; i < MANY_ITEMS; i++) {
                 pipeline.set("big:order-" + i, "paid");
@@ -297,13 +220,13 @@ class ConsoleIT {
         Page moves = chromium.open(address + "#/moves");
         Locator filter = moves.getByLabel("Filter the open moves");
         filter.fill("big:order-");
-        int earlierMoves = api("history").findValuesAsText("outcome").stream()
+        int earlierMoves = deployment.api("history").findValuesAsText("outcome").stream()
                 .filter("MOVED"::equals)
                 .toList()
                 .size();
-        int earlierCooling = api("moves").path("coolingDown").asInt();
+        int earlierCooling = deployment.api("moves").path("coolingDown").asInt();
         long began = System.nanoTime();
-        foreshard("migrate", "big", "--to", "eu-west");
+        deployment.foreshard("migrate", "big", "--to", "eu-west");
 
         assertThat(overview.locator(".figure").first())
                 .hasText(thousands(earlierMoves + MANY_ITEMS), new HasTextOptions().setTimeout(MANY_MOVES_MILLIS));
@@ -317,13 +240,13 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(10)
+    @Order(8)
     void everyMetricOfTheAlertsAndTheDashboardIsExported() throws Exception {
         // Some metrics appear with their first event.
-        try (Jedis sidecar = sidecar()) {
+        try (Jedis sidecar = deployment.sidecar()) {
             assertThrows(JedisDataException.class, sidecar::flushAll);
         }
-        foreshard("policy", "set", "in-europe", "--customers", "eu-*", "--regions", "eu-west");
+        deployment.foreshard("policy", "set", "in-europe", "--customers", "eu-*", "--regions", "eu-west");
         Set<String> missing = Metrics.monitored();
         assertFalse(missing.isEmpty());
         Await.atMost(PATIENCE).everyMillis(200).until(() -> "the metrics " + missing, () -> {
@@ -333,7 +256,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(11)
+    @Order(9)
     void thePageOutlivesItsExecutorAndSaysWhenTheLastOneIsGone() throws Exception {
         String first = servingExecutor();
         String second = first.equals("executor-1") ? "executor-2" : "executor-1";
@@ -358,67 +281,8 @@ class ConsoleIT {
         return String.format(Locale.ENGLISH, "%,d", number);
     }
 
-    private static Locator card(Page page, String title) {
-        return page.getByRole(
-                AriaRole.REGION, new Page.GetByRoleOptions().setName(title).setExact(true));
-    }
-
-    private static Locator button(Page page, String name) {
-        return page.getByRole(
-                        AriaRole.BUTTON,
-                        new Page.GetByRoleOptions().setName(name).setExact(true))
-                .first();
-    }
-
-    private static void follow(Page page, String link) {
-        page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName(link).setExact(true))
-                .first()
-                .click();
-    }
-
-    private static void search(Page page, String customer) {
-        page.getByLabel("Find a customer").fill(customer);
-        page.getByLabel("Find a customer").press("Enter");
-    }
-
-    private static void signIn(Page page, String token) {
-        page.getByLabel("Token").fill(token);
-        button(page, "Sign in").click();
-    }
-
-    private static void act(Page page, String button, String reason) {
-        button(page, button).click();
-        Locator dialog = page.getByRole(AriaRole.DIALOG);
-        assertThat(dialog).isVisible();
-        if (dialog.getByLabel("Your name").count() > 0) {
-            dialog.getByLabel("Your name").fill("Ana");
-        }
-        dialog.getByLabel("Reason").fill(reason);
-        dialog.locator("[type=submit]").click();
-        assertThat(dialog).isHidden();
-    }
-
-    private ForeshardConfiguration withTokens(int port) {
-        return ConfigurationDocument.read(stack.configurationFile())
-                .set("console.port", port)
-                .set("console.users.ben.token", "the-token-of-a-viewer")
-                .set("console.users.cleo.token", "the-token-of-an-operator")
-                .set("console.users.cleo.role", "operator")
-                .toConfiguration(Map.of());
-    }
-
-    private static void awaitConsole(int port) throws InterruptedException {
-        assertEquals(Optional.empty(), HealthChecks.http(port, "/").poll(PATIENCE));
-    }
-
     private String servingExecutor() throws IOException {
-        return api("session").path("executor").asText();
-    }
-
-    private JsonNode api(String route) throws IOException {
-        try (var answer = URI.create(address + "api/v1/" + route).toURL().openStream()) {
-            return JSON.readTree(answer);
-        }
+        return deployment.api("session").path("executor").asText();
     }
 
     private void assertHome(String customer, String partition) throws IOException {
@@ -427,22 +291,6 @@ class ConsoleIT {
 
     /** Homes, holds and moves do not come from the jobs, so it need not wait for them. */
     private JsonNode explain(String customer) throws IOException {
-        return JSON.readTree(foreshard("explain", customer, "--json", "--timeout", "1"));
-    }
-
-    private String foreshard(String... words) {
-        Programs.Result result = Release.CURRENT.foreshard(stack.configurationFile(), words);
-        assertEquals(0, result.exitCode(), result.output());
-        return result.output();
-    }
-
-    private void write(String key) {
-        try (Jedis sidecar = sidecar()) {
-            assertEquals("OK", sidecar.set(key, "three apples"));
-        }
-    }
-
-    private Jedis sidecar() {
-        return new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS);
+        return JSON.readTree(deployment.foreshard("explain", customer, "--json", "--timeout", "1"));
     }
 }
