@@ -46,7 +46,7 @@ class WorstCasePropertyTest {
 
     @ParameterizedTest
     @MethodSource("furtherSeeds")
-    @Tag("slow")
+    @Tag("release")
     void no_item_pays_more_than_the_bound_with_further_seeds(long seed) {
         assertBound(seed);
     }

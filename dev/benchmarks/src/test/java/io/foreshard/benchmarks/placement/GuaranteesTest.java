@@ -65,20 +65,20 @@ class GuaranteesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("release")
     void accessesFromAnywhere() {
         Random random = new Random(1);
         assertHardlyWorse(overBestRule((item, round) -> random.nextInt(REGIONS.size())));
     }
 
     @Test
-    @Tag("slow")
+    @Tag("release")
     void twoRegionsByTurns() {
         assertHardlyWorse(overBestRule((item, round) -> (item + round) % 2));
     }
 
     @Test
-    @Tag("slow")
+    @Tag("release")
     void aNewHabitAfterEveryLearntOne() {
         assertHardlyWorse(overBestRule((item, round) -> {
             int week = round / 336;

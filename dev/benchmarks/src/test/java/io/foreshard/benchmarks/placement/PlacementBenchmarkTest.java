@@ -99,7 +99,7 @@ class PlacementBenchmarkTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("release")
     void cuttingTheTraceLeavesTheDecisionsBeforeUnchanged() throws IOException {
         List<String> rows = tides(10);
         List<String> whole = decisions(write("whole.csv", rows));
@@ -140,7 +140,7 @@ class PlacementBenchmarkTest {
 
     /** On generated demand with learnable tides the forecast is worth a tenth at least. */
     @Test
-    @Tag("slow")
+    @Tag("release")
     void meansInPlaceOfForecastsCostMore() throws IOException {
         Path json = folder.resolve("out.json");
         CommandLine command = new CommandLine(new PlacementBenchmark()).setErr(new PrintWriter(printed));
