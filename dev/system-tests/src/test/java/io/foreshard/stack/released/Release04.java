@@ -31,6 +31,7 @@ final class Release04 {
 
     private static final String DEPLOYMENT = "eec660f3-a9d9-4493-ba31-1c938f3d2a4f";
     private static final long STAMP_EPOCH = 397;
+    private static final long HELD_MOVE_EPOCH = 317;
     private static final Map<String, Long> POLICY_VERSIONS = Map.of(
             "germany", 1798627312054L,
             "slow", 1798627323981L,
@@ -58,9 +59,13 @@ final class Release04 {
                 """.formatted(redis.port(), cache.port());
     }
 
-    /** Returns the keys of etcd. An upgrade leaves the stores at their addresses, so etcd must know them by those that they have in the test. */
+    /**
+     * Returns the keys of etcd. An upgrade leaves the stores at their addresses, so etcd must know them by those that they have in the test. The held move
+     * keeps its epoch, which was the revision that created its key, because an abort drops only the shadow of the same epoch.
+     */
     static String keys(Fixture fixture, PostgresServer postgres, RedisServer redis) throws IOException {
         return fixture.text("keys.txt")
+                .replace("\"base\":0}", "\"epoch\":" + HELD_MOVE_EPOCH + "}")
                 .replace(":64700/us_east_1", ":" + postgres.port() + "/" + fixture.database("us-east-1"))
                 .replace(":64700/eu_west_1", ":" + postgres.port() + "/" + fixture.database("eu-west-1"))
                 .replace(":64712/0", ":" + redis.port() + "/0");
