@@ -107,7 +107,10 @@ class ApplicationModeIT {
     private KafkaServer startKafka() throws IOException {
         KafkaServer kafka = resources.add(KafkaServer.start(
                 folder.resolve("kafka"),
-                KafkaOptions.single().withLogin().with("super.users", "User:ANONYMOUS;User:" + USER)));
+                KafkaOptions.single()
+                        .withLogin()
+                        .withReauthentication()
+                        .with("super.users", "User:ANONYMOUS;User:" + USER)));
         kafka.putUser(USER, SECRET);
         Files.writeString(password, SECRET);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {

@@ -72,6 +72,9 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         for (var view : plan.kafkaViews.entrySet()) {
             options = options.withView(view.getKey().name(), view.getValue());
         }
+        if (plan.options.kafkaReauthentication) {
+            options = options.withReauthentication();
+        }
         KafkaOptions complete =
                 plan.options.kafkaLogin ? options.withLogin().with("allow.everyone.if.no.acl.found", "false") : options;
         return new Component(KAFKA, KAFKA, controlPlane(), () -> startKafka(complete));

@@ -25,6 +25,9 @@ public final class StackOptions {
     /** Whether clients log in to Kafka, services as a user of their own. */
     public boolean kafkaLogin;
 
+    /** Whether they log in again every few seconds, so that revoking a user also ends its open connections. */
+    public boolean kafkaReauthentication;
+
     /** Whether each PostgreSQL has a synchronous standby. */
     public boolean standbys;
 

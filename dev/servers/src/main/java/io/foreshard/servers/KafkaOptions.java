@@ -58,6 +58,14 @@ public record KafkaOptions(
         return new KafkaOptions(port, heap, optimized, true, views, settings);
     }
 
+    /**
+     * Makes every connection log in again after three seconds, so that a removed user is shut out soon. Only a test of that should ask for it, because the
+     * hashes of these logins take more CPU time than all other work of an idle service.
+     */
+    public KafkaOptions withReauthentication() {
+        return with("connections.max.reauth.ms", "3000");
+    }
+
     public KafkaOptions withView(String name, View view) {
         Map<String, View> changed = new LinkedHashMap<>(views);
         changed.put(name, view);

@@ -31,7 +31,6 @@ public final class KafkaServer extends Server {
 
     private static final int LOGIN_PORT = 2;
     private static final int CERTIFICATE_PORT = 3;
-    private static final int LOGIN_AGAIN_MILLIS = 3_000;
     private static final ScramCredentialInfo CREDENTIAL = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
     private static final Duration FORMAT_TIMEOUT = Duration.ofMinutes(2);
 
@@ -96,7 +95,7 @@ public final class KafkaServer extends Server {
         alter(new UserScramCredentialUpsertion(name, CREDENTIAL, password));
     }
 
-    /** Refuses this user from now on; who is logged in is asked again within {@value #LOGIN_AGAIN_MILLIS} ms. */
+    /** Refuses new logins of this user. Its open connections end only with {@link KafkaOptions#withReauthentication}. */
     public void removeUser(String name) {
         alter(new UserScramCredentialDeletion(name, CREDENTIAL.mechanism()));
     }
@@ -177,7 +176,6 @@ public final class KafkaServer extends Server {
                     .filter(listener -> listener.protocol().equals("SASL_SSL"))
                     .forEach(listener -> properties.putAll(KafkaSecurity.ofListener(listener.name())));
             properties.putAll(KafkaSecurity.ofBroker(folder()));
-            properties.put("connections.max.reauth.ms", String.valueOf(LOGIN_AGAIN_MILLIS));
         }
         listeners.add(new Listener("CONTROLLER", "PLAINTEXT", controller, controller));
         properties.put("process.roles", "broker,controller");

@@ -172,8 +172,8 @@ class ServersIT {
 
     @Test
     void kafkaLetsUsersInUntilTheyAreRemoved() throws Exception {
-        try (KafkaServer kafka =
-                KafkaServer.start(folder.resolve("kafka"), KafkaOptions.single().withLogin())) {
+        try (KafkaServer kafka = KafkaServer.start(
+                folder.resolve("kafka"), KafkaOptions.single().withLogin().withReauthentication())) {
             assertThrows(ExecutionException.class, () -> topicsSeenBy(kafka, "alice", "secret"));
             kafka.putUser("alice", "secret");
             assertEquals(Set.of(), topicsSeenBy(kafka, "alice", "secret"));

@@ -33,7 +33,7 @@ class ReliableProducerIT {
 
     @BeforeAll
     static void start() throws Exception {
-        kafka = KafkaServer.start(folder, KafkaOptions.single().withLogin());
+        kafka = KafkaServer.start(folder, KafkaOptions.single().withLogin().withReauthentication());
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
             TopicCreation.create(
                     admin, List.of(new NewTopic(SCHEMAS, 1, (short) 1), new NewTopic(TOPIC, 2, (short) 1)));

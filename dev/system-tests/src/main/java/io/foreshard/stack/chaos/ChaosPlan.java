@@ -62,6 +62,7 @@ record ChaosPlan(
             stack.store = tables ? StoreKind.POSTGRES : StoreKind.MIXED;
             stack.standbys = true;
             stack.kafkaLogin = true;
+            stack.kafkaReauthentication = kinds.contains(FaultKind.KAFKA_USER_REVOKED);
             stack.flink = FlinkMode.NONE;
             stack.etcdMembers = 3;
             long quota = length.toMinutes() == 0 ? ETCD_QUOTA_OF_SHORT_RUN : ETCD_QUOTA;
