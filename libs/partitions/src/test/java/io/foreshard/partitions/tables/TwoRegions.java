@@ -70,8 +70,12 @@ final class TwoRegions implements AutoCloseable {
         }
     }
 
-    /** Drops all tables and the fence. */
+    /** Drops all tables and the fence, and closes the stores. */
     void reset(boolean privileged) throws SQLException {
+        // A session keeps the plans of dropped functions and walks through them at every change of a schema, so each
+        // case would be slower than the last.
+        stores.values().forEach(PartitionStore::close);
+        stores.clear();
         mover = privileged ? "privileged" : "mover";
         for (PartitionId id : BOTH) {
             asSuperuser(id, EMPTY);
