@@ -1,8 +1,13 @@
 package io.foreshard.servers;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The Java that runs us, for children made of the same jars. */
 public final class JavaProgram {
@@ -20,6 +25,13 @@ public final class JavaProgram {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 
+    /**
+     * The folder in which {@code scripts/test} prepares a faster start for short-lived JVMs. Its file {@code options} is an argument file, which may name an
+     * archive of classes. The JVM uses that only if its class path begins with the lines of the file {@code jars}.
+     */
+    private static final Optional<Path> TUNING =
+            Optional.ofNullable(System.getenv("FORESHARD_TEST_JVM")).map(Path::of);
+
     private JavaProgram() {}
 
     /** The {@code java} program of this JVM. */
@@ -36,7 +48,12 @@ public final class JavaProgram {
     public static List<String> command(List<String> options, String classPath, String mainClass, List<?> arguments) {
         List<String> command = new ArrayList<>(List.of(path().toString()));
         command.addAll(options);
-        command.addAll(List.of("-cp", classPath, mainClass));
+        List<String> entries = new ArrayList<>(List.of(classPath));
+        if (TUNING.isPresent() && options.containsAll(SHORT_LIVED) && classPath.equals(classPath())) {
+            command.add("@" + TUNING.get().resolve("options"));
+            entries.addAll(0, archivedJars(TUNING.get()));
+        }
+        command.addAll(List.of("-cp", String.join(File.pathSeparator, entries), mainClass));
         arguments.forEach(argument -> command.add(argument.toString()));
         return command;
     }
@@ -53,6 +70,14 @@ public final class JavaProgram {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--config", configuration.toString()));
         return command(options, classPath(), mainClass, all);
+    }
+
+    private static List<String> archivedJars(Path tuning) {
+        try {
+            return Files.readAllLines(tuning.resolve("jars"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What another JVM answers to a diagnostic command, e.g. {@code GC.run}. */
