@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.pollinterval.FixedPollInterval;
+import org.awaitility.pollinterval.PollInterval;
 
 /**
  * Lets a test wait for a condition. When the time is up, the failure quotes the logs of the servers that this JVM has
@@ -14,23 +16,28 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 public final class Await {
 
-    private static final Duration DEFAULT_INTERVAL = Duration.ofMillis(10);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
+    private static final int MAX_PAUSE_FACTOR = 10;
+
+    /** The pauses grow, so that a long wait leaves the cores to the servers that it waits for. */
+    private static final PollInterval GROWING =
+            (polls, previous) -> FIRST_PAUSE.multipliedBy(Math.min(polls, MAX_PAUSE_FACTOR));
 
     private final Duration limit;
-    private final Duration interval;
+    private final PollInterval interval;
 
-    private Await(Duration limit, Duration interval) {
+    private Await(Duration limit, PollInterval interval) {
         this.limit = limit;
         this.interval = interval;
     }
 
     public static Await atMost(Duration limit) {
-        return new Await(limit, DEFAULT_INTERVAL);
+        return new Await(limit, GROWING);
     }
 
     /** Sets the pause between two checks, for a condition that is expensive to check. */
     public Await everyMillis(long millis) {
-        return new Await(limit, Duration.ofMillis(millis));
+        return new Await(limit, new FixedPollInterval(Duration.ofMillis(millis)));
     }
 
     /** @throws AssertionError if the condition does not come true in time */

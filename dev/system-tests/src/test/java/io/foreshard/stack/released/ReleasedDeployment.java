@@ -309,7 +309,7 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     void await(Supplier<String> what, Callable<Boolean> condition) throws Exception {
-        Await.atMost(SOON).everyMillis(250).until(what, condition);
+        Await.atMost(SOON).everyMillis(500).until(what, condition);
     }
 
     @Override

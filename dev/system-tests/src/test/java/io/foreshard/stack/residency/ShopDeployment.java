@@ -332,7 +332,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
-        Await.atMost(SOON).everyMillis(100).until(what, condition);
+        Await.atMost(SOON).everyMillis(250).until(what, condition);
     }
 
     String logs() {

@@ -192,7 +192,7 @@ final class TwoRegions implements AutoCloseable {
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
-        Await.atMost(SOON).everyMillis(100).until(what, condition);
+        Await.atMost(SOON).everyMillis(250).until(what, condition);
     }
 
     String logs() {
