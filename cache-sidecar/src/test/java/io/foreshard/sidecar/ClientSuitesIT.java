@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Client libraries that bring their own ideas of a connection: Lettuce, and node-redis, which npm fetches once. */
+@Tag("release")
 class ClientSuitesIT {
 
     private static final Path NODE = Path.of("target", "node-suite");

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sidecar with the heap that its launcher gives it in 512 MB refuses what does not fit, and goes on serving. */
+@Tag("release")
 class MemoryIT {
 
     private static final int VALUES = 300;

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What scripts may not do, and what is left when they fail. {@code ScriptParityIT} compares what they may do with Redis. */
@@ -71,6 +72,7 @@ class ScriptsIT {
     }
 
     @Test
+    @Tag("release")
     void a_script_with_few_slow_instructions_gets_an_error() throws IOException {
         assertExceeds("time", "local s = ('x'):rep(2^20) while true do s:upper() end");
         assertExceeds("time", "return ('a'):rep(200):find(('a*'):rep(20) .. 'b')");
@@ -103,6 +105,7 @@ class ScriptsIT {
     }
 
     @Test
+    @Tag("release")
     void other_clients_are_served_while_scripts_run() throws IOException {
         try (ModelSidecar own = new ModelSidecar(
                         List.of(ModelSidecar.EU_1),

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sidecar either works, or shows that it does not. */
+@Tag("release")
 class SidecarHealthIT {
 
     private static final Await SOON = Await.atMost(Duration.ofSeconds(90));

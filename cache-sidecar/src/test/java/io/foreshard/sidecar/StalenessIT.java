@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * How old what clients read really is: writers count items up through two sidecars of one region, readers of the other region read
  * them through two more, each a process of its own, while what keeps copies fresh fails in one way after the other.
  */
+@Tag("release")
 class StalenessIT {
 
     private static final int ITEMS = 20;

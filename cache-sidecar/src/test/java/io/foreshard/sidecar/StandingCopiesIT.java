@@ -29,10 +29,12 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** A region keeps what it has used, on real servers. Plain copies live for one second here, so every later hit is that of a standing copy. */
+@Tag("release")
 class StandingCopiesIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);

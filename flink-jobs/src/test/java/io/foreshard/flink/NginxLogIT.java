@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.JobID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real nginx writes its combined log, the lines go into Kafka as they are, and the analyzer publishes their runs. */
+@Tag("release")
 class NginxLogIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);

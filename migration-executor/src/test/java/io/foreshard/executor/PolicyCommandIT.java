@@ -49,6 +49,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
@@ -345,6 +346,7 @@ class PolicyCommandIT {
     }
 
     @Test
+    @Tag("release")
     void servers_that_only_give_no_answer_are_unknown() {
         List<Server> silent = List.of(servers.etcd, servers.us, servers.ap);
         silent.forEach(Server::pause);

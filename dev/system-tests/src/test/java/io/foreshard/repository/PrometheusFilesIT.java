@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the alerts and the dashboard with Prometheus' own tool. That the processes export the metrics is checked where they
  * run, in {@code ConsoleIT}.
  */
+@Tag("release")
 class PrometheusFilesIT {
 
     private static final Path ALERTS = Repository.ROOT.resolve("distribution/src/main/monitoring/alerts.yml");

@@ -51,11 +51,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The Python shop of {@code examples/forwarding} behind a real nginx in each of two regions, with the shipped defaults and the stack's distances. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class ForwardingIT {
 
     private static final Region US = new Region("us-east");

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members, one of which is stopped by SIGSTOP: its connections stay open and nothing answers. */
+@Tag("release")
 class HangingMemberIT {
 
     private static final int CALLS = 60;

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a large shard map takes: room in etcd, time to list, memory where all of it is in use. The number of entries is the
  * system property {@code foreshard.mapEntries}; what one of them takes hardly depends on it.
  */
+@Tag("release")
 class MapSizeIT {
 
     private static final int ENTRIES = Integer.getInteger("foreshard.mapEntries", 20_000);

@@ -202,7 +202,7 @@ class UnorderedLogsTest {
         assertEquals(4902, loop.planner.item.virtual.visits(), 1, "every access is booked once");
     }
 
-    @Tag("slow")
+    @Tag("release")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void delays_batches_and_repeats_strand_nobody_and_cause_few_more_moves(boolean countedTogether) {
