@@ -17,7 +17,9 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.operations.ledger.LedgerTotals;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.LedgerEntry;
+import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
@@ -123,8 +125,15 @@ class RealTrafficIT {
     @SuppressWarnings("try") // the tail only has to be open
     void anItemMovesWithoutLosingAWriteAndItsAccessesAreAnalyzed() throws Exception {
         Set<String> analyzed = ConcurrentHashMap.newKeySet();
+        Set<String> reached = ConcurrentHashMap.newKeySet();
         try (Jedis america = connect(HOME);
                 Jedis europe = connect(FAR);
+                var events =
+                        new TopicTail<>(stack.configuration(), Topic.MIGRATION_EVENTS, MigrationEvent.class, event -> {
+                            if (event.getCustomerId().equals("alice") && event.getState() == MigrationState.COMMITTED) {
+                                reached.add(event.getTargetPartition());
+                            }
+                        });
                 var runs = new TopicTail<>(
                         stack.configuration(),
                         Topic.ACCESS_RUNS,
@@ -133,9 +142,8 @@ class RealTrafficIT {
             await("the first write", () -> increment(america));
             String target = foreshard("map", "get", COUNTER).contains("eu-west-1") ? "us-east-1" : "eu-west-1";
             String unused = foreshard("migrate", COUNTER, "--to", target);
-            await(
-                    "the move",
-                    () -> increment(america) && foreshard("map", "get", COUNTER).contains(target));
+            // These writes can make the planner move the item back before the map is read again.
+            await("the move", () -> increment(america) && reached.contains(target));
             await("a write after the move", () -> increment(europe));
 
             assertEquals("OK", america.readwrite());
