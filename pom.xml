@@ -484,7 +484,15 @@
       </build>
     </profile>
     <profile>
-      <!-- A test that is named runs whatever its tier, and only the servers are checked for it. The profiles below take precedence. -->
+      <!-- A test that is named runs whatever its tier, unless the profile of a tier is active too. -->
+      <id>named-unit-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.groups></unit.groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same holds for an integration test, for which only the servers are checked. -->
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>

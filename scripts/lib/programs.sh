@@ -9,7 +9,7 @@ conda_folder=$project/target/tools
 entries_of() {
     local list
     for list in unit first second release; do
-        sed -e 's/#.*//' -e '/^[[:space:]]*$/d' "$project/scripts/programs/$list.txt"
+        awk '{ sub(/[#\r].*/, "") } NF' "$project/scripts/programs/$list.txt"
         [ "$list" != "$1" ] || break
     done
 }
