@@ -20,8 +20,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: "17", cache: maven}
-      # The tests of the chart take their tools from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run
       - uses: actions/upload-artifact@v6
         if: failure()

@@ -114,7 +114,7 @@ public final class Programs {
         if (!isAdmitted(program)) {
             throw new ServerException(
                     Reason.MISSING_BINARY,
-                    "the program '%s' of the package %s is not in scripts/programs/%s.txt; list it there, or move the test to a tier that has it"
+                    "the program '%s' of the package %s is not in scripts/programs/%s.txt; only an integration test of a tier that lists it may call it"
                             .formatted(
                                     program,
                                     debianPackage,

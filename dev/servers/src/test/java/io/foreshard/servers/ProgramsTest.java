@@ -26,7 +26,7 @@ class ProgramsTest {
         Path admitted = Files.createDirectory(folder.resolve("first"));
         Files.createSymbolicLink(admitted.resolve("cat"), Programs.require("cat", "coreutils"));
         String refusal =
-                "' of the package its-package is not in scripts/programs/first.txt; list it there, or move the test to a tier that has it";
+                "' of the package its-package is not in scripts/programs/first.txt; only an integration test of a tier that lists it may call it";
         assertEquals(
                 List.of(
                         "cat",
