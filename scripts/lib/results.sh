@@ -78,9 +78,23 @@ keep_times() {
     reports "$1" | read_reports | sort -k6,6rn | awk '{ printf "%.1f\t%s\t%s\n", $6, $1, $2 }' >"$logs/$1/times.tsv"
 }
 
+# require_named_tests ARGUMENT TIER...: if this argument for Maven names tests, one of them must have run. Maven cannot check that, because it also visits
+# modules that lack them.
+require_named_tests() {
+    local plugin
+    case $1 in
+        -Dtest=*) plugin=surefire ;;
+        -Dit.test=*) plugin=failsafe ;;
+        *) return 0 ;;
+    esac
+    if [ ${#failed_jobs[@]} -eq 0 ] && [[ $(reports "${@:2}") != */$plugin-reports/* ]]; then
+        fail "$1 names no test of these tiers: ${*:2}; check the name, or add --release"
+    fi
+}
+
 # finish TIER...: prints the slowest classes, the failures and the totals, and ends the script.
 finish() {
-    local results job
+    local results job skipping
     results=$(reports "$@" | read_reports)
     [ -z "$results" ] || sort -k6,6rn <<<"$results" | awk 'NR == 1 { print "\nThe slowest test classes:" } NR <= 10 { printf "%6d s  %s\n", $6, $2 }'
     for job in "${failed_jobs[@]}"; do
@@ -90,6 +104,8 @@ finish() {
         { tests += $3; failed += $4; skipped += $5 }
         END { printf "\n%d tests, %d failed, %d skipped, in %d min %d s\n", tests, failed, skipped, seconds / 60, seconds % 60 }' <<<"$results"
     [ ${#failed_jobs[@]} -eq 0 ] || fail "FAILED: ${failed_jobs[*]}"
+    skipping=$(awk '$5 > 0 { print $2 }' <<<"$results" | xargs)
+    [ -z "$skipping" ] || fail "FAILED: these classes have skipped tests, which counts as a failure: $skipping"
     echo "Everything passed."
     exit 0
 }

@@ -1,0 +1,73 @@
+package io.foreshard.repository;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.servers.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code scripts/test} takes its verdict from Maven's reports, and must not pass for tests that have not run. */
+class TestResultsScriptTest {
+
+    private static final String SKIPPED = "    <skipped message=\"disabled\"/>\n";
+
+    @TempDir
+    private Path project = Path.of("");
+
+    @Test
+    void aRunWithoutFailuresPasses() throws IOException {
+        writeUnitTestReport("");
+
+        Programs.Result result = call("require_named_tests -Dtest=CartTest first; finish first");
+
+        assertEquals(0, result.exitCode(), result.output());
+        assertTrue(result.output().contains("1 tests, 0 failed, 0 skipped"), result.output());
+    }
+
+    @Test
+    void aSkippedTestFailsTheRun() throws IOException {
+        writeUnitTestReport(SKIPPED);
+
+        assertFails("finish first", "skipped tests, which counts as a failure: CartTest");
+    }
+
+    @Test
+    void aNameThatMatchesNoTestFailsTheRun() throws IOException {
+        writeUnitTestReport("");
+
+        assertFails("require_named_tests -Dit.test=CartIT first", "-Dit.test=CartIT names no test");
+        assertFails("require_named_tests -Dtest=CartTest second", "-Dtest=CartTest names no test");
+    }
+
+    private void assertFails(String commands, String message) {
+        Programs.Result result = call(commands);
+        assertEquals(1, result.exitCode(), result.output());
+        assertTrue(result.output().contains(message), result.output());
+    }
+
+    private void writeUnitTestReport(String outcome) throws IOException {
+        Files.writeString(project.resolve("pom.xml"), "<module>shop</module>\n");
+        Path reports = Files.createDirectories(project.resolve("shop/target/surefire-reports/first/unit"));
+        Files.writeString(reports.resolve("TEST-shop.CartTest.xml"), """
+                <testsuite name="shop.CartTest" time="0.1">
+                  <testcase name="isEmptyAtFirst" classname="shop.CartTest" time="0.1">
+                %s  </testcase>
+                </testsuite>
+                """.formatted(outcome));
+    }
+
+    private Programs.Result call(String commands) {
+        String script = "set -euo pipefail; . \"$0/all.sh\"; project=$1; . \"$0/results.sh\"; " + commands;
+        return Programs.run(List.of(
+                Programs.require("bash", "bash").toString(),
+                "-c",
+                script,
+                Repository.ROOT.resolve("scripts/lib").toString(),
+                project.toString()));
+    }
+}
