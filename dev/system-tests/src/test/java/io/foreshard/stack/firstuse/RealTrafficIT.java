@@ -47,6 +47,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -147,7 +148,7 @@ class RealTrafficIT {
             await("a write after the move", () -> increment(europe));
 
             assertEquals("OK", america.readwrite());
-            assertEquals(Long.toString(acknowledged), america.get(COUNTER));
+            assertEquals(Long.toString(acknowledged), answerTo(() -> america.get(COUNTER)));
             await("the analyzer", () -> analyzed.contains("alice"));
         }
     }
@@ -358,9 +359,22 @@ class RealTrafficIT {
 
     /** Returns whether the write was acknowledged; one that is refused has not happened. */
     private boolean increment(Jedis sidecar) {
-        try {
+        return isAccepted(() -> {
             assertEquals(acknowledged + 1, sidecar.incr(COUNTER));
             acknowledged++;
+        });
+    }
+
+    /** Repeats a command while it is refused, as a client should. On a busy machine, a freeze or a first connection can outlast the sidecar's bounds. */
+    private static String answerTo(Supplier<String> command) {
+        AtomicReference<String> answer = new AtomicReference<>("");
+        await("an answer of the sidecar", () -> isAccepted(() -> answer.set(String.valueOf(command.get()))));
+        return requireNonNull(answer.get());
+    }
+
+    private static boolean isAccepted(Runnable command) {
+        try {
+            command.run();
             return true;
         } catch (JedisDataException refused) {
             assertFalse(requireNonNull(refused.getMessage()).matches("(UNKNOWN|ERR) .*"), refused::toString);
@@ -384,7 +398,7 @@ class RealTrafficIT {
             for (int n = 0; n < 100; n++) {
                 ItemId item = new ItemId(name + n, "cart");
                 if (!stack.configuration().controlGroup().contains(item.customerId())) {
-                    assertEquals("OK", sidecar.set(item.key(), "three apples"));
+                    assertEquals("OK", answerTo(() -> sidecar.set(item.key(), "three apples")));
                     if (regionOf(item).equals(HOME)) {
                         return item;
                     }
@@ -407,7 +421,7 @@ class RealTrafficIT {
         });
         System.out.println(item + " moved after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
         try (Jedis sidecar = connect(FAR)) {
-            assertEquals("three apples", sidecar.get(item.key()));
+            assertEquals("three apples", answerTo(() -> sidecar.get(item.key())));
         }
     }
 

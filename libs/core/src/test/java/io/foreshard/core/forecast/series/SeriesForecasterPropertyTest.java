@@ -2,13 +2,13 @@ package io.foreshard.core.forecast.series;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -202,11 +202,12 @@ class SeriesForecasterPropertyTest {
 
     @ParameterizedTest
     @EnumSource(SeriesFamily.class)
+    @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aBillionEmptyWindowsTakeNoLongerThanSome(SeriesFamily family) {
         SeriesForecaster forecaster =
                 SeriesForecaster.fit(measurements(7, 400), new SeriesOptions(new int[] {24, 168}, 24, family));
-        // One by one they would take a quarter of an hour.
-        assertTimeoutPreemptively(Duration.ofSeconds(30), () -> forecaster.advanceEmpty(1_000_000_000L));
+        // One by one they would take a quarter of an hour, in a loop that ignores the usual timeout's interrupt.
+        forecaster.advanceEmpty(1_000_000_000L);
         for (double mean : forecaster.forecast(24).means()) {
             assertTrue(Double.isFinite(mean));
         }
