@@ -21,6 +21,7 @@ import java.util.Map;
 record ChaosPlan(
         Path runFolder, Duration length, long seed, List<FaultKind> kinds, int rounds, int clients, boolean tables) {
 
+    /** The lease is shorter than the shipped one, so that it expires during a pause of an executor, and a short run sees a takeover. */
     static final long LEASE_MILLIS = 3_000;
 
     /** What a bounded read may be old. */
