@@ -27,13 +27,13 @@ import picocli.CommandLine;
 
 /** A short run with everything real: each group is measured, and its reads come from the tier it is named for. */
 @Tag("stack")
+@Tag("release")
 class SidecarBenchmarkIT {
 
     @TempDir
     private Path folder = Path.of("");
 
     @Test
-    @Tag("release")
     void a_quick_run_measures_every_group() throws Exception {
         Path out = folder.resolve("out.json");
         StringWriter said = new StringWriter();
