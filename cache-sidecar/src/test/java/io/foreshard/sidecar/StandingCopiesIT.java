@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** A region keeps what it has used, on real servers. Plain copies live for one second here, so every later hit is that of a standing copy. */
-@Tag("release")
 class StandingCopiesIT {
 
     private static final Duration SOON = Duration.ofMinutes(1);
@@ -118,6 +117,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void a_change_is_fetched_before_the_next_read_until_nobody_reads_it() throws Exception {
         use("anna:cart", "first");
         call(eu, "SET", "anna:cart", "second");
@@ -138,6 +138,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void copies_survive_a_restart_and_what_has_changed_meanwhile_is_not_served() throws Exception {
         use("ben:kept", "same");
         use("bea:changed", "old");
@@ -151,6 +152,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void a_cache_that_returns_to_an_earlier_state_is_brought_up_to_date() throws Exception {
         use("carl:cart", "old");
         cache.eval("for _, key in ipairs(redis.call('KEYS', 'fsc:*')) do redis.call('COPY', key, 'old:' .. key) end");
@@ -166,6 +168,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void a_copy_is_not_served_if_the_topic_has_lost_changes_since() throws Exception {
         use("dora:cart", "old");
         us.close();
@@ -190,6 +193,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void the_region_that_an_item_leaves_gets_a_copy() throws Exception {
         ItemId item = new ItemId("emil", "cart");
         call(eu, "SET", item.key(), "moved");
@@ -221,6 +225,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void copies_end_with_their_item_and_stay_within_their_memory() throws Exception {
         call(eu, "SET", "fay:token", "short", "EX", "300");
         await("a standing copy", SOON, () -> read("fay:token").equals("short") && stands("fay:token", "short"));
@@ -253,6 +258,7 @@ class StandingCopiesIT {
 
     /** The sidecar learns of the others as it does from the change logs, and then no longer knows which version of this item it has seen. */
     @Test
+    @Tag("release")
     void a_copy_survives_two_million_other_items() throws Exception {
         use("hanna:cart", "kept");
         Thread.sleep(BEYOND_BOUND_MILLIS);
@@ -267,6 +273,7 @@ class StandingCopiesIT {
     }
 
     @Test
+    @Tag("release")
     void the_first_read_after_a_restart_is_no_reason_to_move_unless_it_is_strict() throws Exception {
         List<Key> key = List.of(Key.of(new ItemId("ida", "cart")));
         call(eu, "SET", "ida:cart", "read only");

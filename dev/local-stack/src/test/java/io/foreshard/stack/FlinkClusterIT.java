@@ -38,14 +38,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The shaded jar on a standalone cluster, submitted by Flink's own command line, and a crash of its TaskManager. All clients of Kafka log in, over TLS,
  * and have no other rights than the documentation gives them.
  */
-@Tag("release")
 class FlinkClusterIT {
 
     private static final Region NEAR = new Region("us-east");

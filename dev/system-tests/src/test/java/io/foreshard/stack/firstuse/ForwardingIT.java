@@ -57,7 +57,6 @@ import org.junit.jupiter.api.TestInstance;
 
 /** The Python shop of {@code examples/forwarding} behind a real nginx in each of two regions, with the shipped defaults and the stack's distances. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("release")
 class ForwardingIT {
 
     private static final Region US = new Region("us-east");
@@ -226,6 +225,7 @@ class ForwardingIT {
 
     /** With the ways to the distant database and to etcd cut, the way between the proxies is the only one that a page can wait for. */
     @Test
+    @Tag("release")
     void aRemotePageCrossesOnceOnAConnectionThatIsOpenAlready() throws Exception {
         Customer customer = new Customer("remote", true);
         customer.signUp(us);
@@ -282,6 +282,7 @@ class ForwardingIT {
     }
 
     @Test
+    @Tag("release")
     void theHeadersOfAClientChangeNeitherTheWayNorTheLog() throws Exception {
         Customer customer = new Customer("forger", true);
         customer.signUp(us);
@@ -301,6 +302,7 @@ class ForwardingIT {
     }
 
     @Test
+    @Tag("release")
     void withoutASidecarARegionServesItsOwnCustomersOnly() throws Exception {
         Customer customer = new Customer("alone", true);
         customer.signUp(us);
@@ -316,6 +318,7 @@ class ForwardingIT {
     }
 
     @Test
+    @Tag("release")
     void theDocumentedLoopFindsTheHomeAndReportsItsAccess() throws Exception {
         Customer customer = new Customer("job", true);
         customer.signUp(us);

@@ -35,7 +35,6 @@ import redis.clients.jedis.exceptions.JedisDataException;
 /** {@code foreshard erase} beside a running executor and two sidecars, one of which has a cache. No job runs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("stack")
-@Tag("release")
 final class EraseCommandIT {
 
     private final ShopDeployment deployment = new ShopDeployment("eu-1", "us-1", "us-redis");
