@@ -104,8 +104,8 @@ finish() {
         { tests += $3; failed += $4; skipped += $5 }
         END { printf "\n%d tests, %d failed, %d skipped, in %d min %d s\n", tests, failed, skipped, seconds / 60, seconds % 60 }' <<<"$results"
     [ ${#failed_jobs[@]} -eq 0 ] || fail "FAILED: ${failed_jobs[*]}"
-    skipping=$(awk '$5 > 0 { print $2 }' <<<"$results" | xargs)
-    [ -z "$skipping" ] || fail "FAILED: these classes have skipped tests, which counts as a failure: $skipping"
+    skipping=$(awk '$5 > 0 { printf " %s", $2 }' <<<"$results")
+    [ -z "$skipping" ] || fail "FAILED: these classes have skipped tests, which counts as a failure:$skipping"
     echo "Everything passed."
     exit 0
 }
