@@ -48,6 +48,11 @@ read_reports() {
     done
 }
 
+# skips_tests JOB
+skips_tests() {
+    reports "$1" | read_reports | awk '$5 > 0 { found = 1 } END { exit !found }'
+}
+
 # Prints a line for each module in which this job ran tests.
 show_modules() {
     local kind=integration
@@ -67,6 +72,8 @@ show_modules() {
 # Prints the errors of a job, without Maven's general advice and without the lines that its summaries repeat.
 show_errors() {
     printf '\nFAILED: %s; the whole output is in %s\n' "$1" "$logs/$1.log"
+    # Maven reports a wrong option before it has set up its logging, and then lists all options.
+    grep -q '^\[[A-Z]*\] ' "$logs/$1.log" || awk '/^usage:/ { exit } NF && shown++ < 10 { print "  " $0 }' "$logs/$1.log"
     awk '
         !/^\[ERROR\] +[^ ]|^\[WARNING\] .*\.java:/ { next }
         /Time elapsed|\[Help [0-9]|Re-run Maven|full stack trace|For more information|After correcting|mvn <args>|dump files|Command was|\tat / { next }
@@ -78,18 +85,48 @@ keep_times() {
     reports "$1" | read_reports | sort -k6,6rn | awk '{ printf "%.1f\t%s\t%s\n", $6, $1, $2 }' >"$logs/$1/times.tsv"
 }
 
-# require_named_tests ARGUMENT TIER...: if this argument for Maven names tests, one of them must have run. Maven cannot check that, because it also visits
-# modules that lack them.
+# Reads names of reports and prints each test as /PACKAGE/CLASS#METHOD. A test of a nested class counts for the outer one.
+list_tests() {
+    xargs -r -d '\n' awk '
+        FNR == 1 { class = FILENAME; sub(/.*\/TEST-/, "", class); sub(/(\$.*)?\.xml$/, "", class); gsub(/\./, "/", class) }
+        /^  <testcase name="/ { method = $0; sub(/^  <testcase name="/, "", method); sub(/[("[{].*/, "", method); print "/" class "#" method }'
+}
+
+# has_run NAME TESTS: whether the class in this name, and each of its methods, matches one of the tests that list_tests has printed.
+has_run() {
+    local class=${1%%#*} methods='*' method test
+    [[ $1 != *#* ]] || methods=${1#*#}
+    class=${class%.java}
+    class=${class%%\$*}
+    class=${class#\*\*/}
+    class=${class//.//}
+    IFS=+ read -ra methods <<<"$methods"
+    for method in "${methods[@]}"; do
+        while IFS= read -r test; do
+            # shellcheck disable=SC2053
+            [[ $test != */${class:-*}#${method%%\[*} ]] || continue 2
+        done <<<"$2"
+        return 1
+    done
+}
+
+# require_named_tests ARGUMENT TIER...: if this argument for Maven names tests, each name must match one that has run. Maven cannot check that, because it
+# also visits modules that lack them.
 require_named_tests() {
-    local plugin
+    local plugin names name tests
     case $1 in
         -Dtest=*) plugin=surefire ;;
         -Dit.test=*) plugin=failsafe ;;
         *) return 0 ;;
     esac
-    if [ ${#failed_jobs[@]} -eq 0 ] && [[ $(reports "${@:2}") != */$plugin-reports/* ]]; then
-        fail "$1 names no test of these tiers: ${*:2}; check the name, or add --release"
-    fi
+    [ ${#failed_jobs[@]} -eq 0 ] || return 0
+    tests=$(reports "${@:2}" | sed -n "\|/$plugin-reports/|p" | list_tests)
+    IFS=', ' read -ra names <<<"${1#*=}"
+    for name in "${names[@]}"; do
+        # An exclusion needs no match, and a regular expression is left to Maven.
+        [[ -z $tests || $name != [%!]* ]] || continue
+        has_run "$name" "$tests" || fail "${1%%=*}=$name names no test of these tiers: ${*:2}; check the name, or add --release"
+    done
 }
 
 # finish TIER...: prints the slowest classes, the failures and the totals, and ends the script.
@@ -103,9 +140,10 @@ finish() {
     awk -v seconds="$SECONDS" '
         { tests += $3; failed += $4; skipped += $5 }
         END { printf "\n%d tests, %d failed, %d skipped, in %d min %d s\n", tests, failed, skipped, seconds / 60, seconds % 60 }' <<<"$results"
-    [ ${#failed_jobs[@]} -eq 0 ] || fail "FAILED: ${failed_jobs[*]}"
     skipping=$(awk '$5 > 0 { printf " %s", $2 }' <<<"$results")
-    [ -z "$skipping" ] || fail "FAILED: these classes have skipped tests, which counts as a failure:$skipping"
+    [ -z "$skipping" ] || say "FAILED: these classes have skipped tests, which counts as a failure:$skipping"
+    [ ${#failed_jobs[@]} -eq 0 ] || fail "FAILED: ${failed_jobs[*]}"
+    [ -z "$skipping" ] || exit 1
     echo "Everything passed."
     exit 0
 }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scripts/test} takes its verdict from Maven's reports, and must not pass for tests that have not run. */
 class TestResultsScriptTest {
@@ -42,6 +44,55 @@ class TestResultsScriptTest {
 
         assertFails("require_named_tests -Dit.test=CartIT first", "-Dit.test=CartIT names no test");
         assertFails("require_named_tests -Dtest=CartTest second", "-Dtest=CartTest names no test");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CratTest", "artTest", "CartTest#isEmptyAtFrist", "CartTest#isEmptyAtFirst+isFull", "bank.CartTest"})
+    void aWrongNameFailsBesideOneThatMatches(String name) throws IOException {
+        writeUnitTestReport("");
+
+        assertFails("require_named_tests -Dtest=CartTest," + name + " first", "-Dtest=" + name + " names no test");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Cart*",
+                "shop.CartTest",
+                "**/shop/CartTest.java",
+                "CartTest#isEmpty*+*AtFirst",
+                "#isEmptyAtFirst",
+                "CartTest, !SlowTest",
+                "%regex[.*Cart.*]"
+            })
+    void everySpellingOfSurefireIsAccepted(String names) throws IOException {
+        writeUnitTestReport("");
+
+        Programs.Result result = call("require_named_tests '-Dtest=" + names + "' first");
+
+        assertEquals(0, result.exitCode(), result.output());
+    }
+
+    @Test
+    void anOptionThatMavenRefusesIsNamed() throws IOException {
+        writeUnitTestReport("");
+        Files.writeString(
+                Files.createDirectories(project.resolve("target/test-logs/first")).resolve("build.log"),
+                "Unable to parse command line options: Unrecognized option: --bogus\n\nusage: mvn [options]\n");
+
+        assertFails("record_failure first/build; finish first", "Unrecognized option: --bogus");
+    }
+
+    @Test
+    void aSkippedTestIsNamedBesideAFailedJob() throws IOException {
+        writeUnitTestReport(SKIPPED);
+        Files.writeString(
+                Files.createDirectories(project.resolve("target/test-logs/first")).resolve("stacks.log"),
+                "[ERROR] a test failed\n");
+
+        assertFails(
+                "skips_tests first/unit && record_failure first/stacks; finish first",
+                "counts as a failure: CartTest\nFAILED: first/stacks");
     }
 
     private void assertFails(String commands, String message) {
