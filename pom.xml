@@ -94,10 +94,11 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Which JUnit tags run, and which list in scripts/programs they need. Without a profile, the first two tiers run. -->
+    <!-- Which JUnit tags run, and which list in scripts/programs they need. Without a profile, the first two tiers run,
+         except for the tests that need Helm, which Debian lacks. -->
     <test.tier>second</test.tier>
     <unit.groups>!release</unit.groups>
-    <test.groups>!release</test.groups>
+    <test.groups>!release &amp; !kubernetes</test.groups>
     <test.groups.excluded>soak</test.groups.excluded>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <skipTests>false</skipTests>

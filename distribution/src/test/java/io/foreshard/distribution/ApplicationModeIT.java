@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 
 /** The analyzer as an application with high availability and reactive scaling, on a cluster that forbids settings in code. */
 @Tag("stack")
-@Tag("release")
 class ApplicationModeIT {
 
     private static final Await SOON = Await.atMost(Duration.ofMinutes(3)).everyMillis(500);

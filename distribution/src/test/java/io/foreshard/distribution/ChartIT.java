@@ -44,7 +44,6 @@ import redis.clients.jedis.util.SafeEncoder;
 @Tag("stack")
 @Tag("kubernetes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("release")
 class ChartIT {
 
     private static final Await SOON = Await.atMost(Duration.ofMinutes(4)).everyMillis(250);
@@ -74,6 +73,7 @@ class ChartIT {
     }
 
     @Test
+    @Tag("release")
     void aCustomerIsMovedByItsOwnRequests() throws IOException {
         try (Resources jobs = new Resources();
                 Jedis near = client(inAmerica.get(0).address(), inEurope.port("redis"));
