@@ -25,6 +25,22 @@ public record Glob(String pattern) {
         return pattern.equals("*");
     }
 
+    /** Whether the pattern has no wildcard, so that it matches only its {@link #prefix}. */
+    public boolean isLiteral() {
+        return IntStream.of(tokens()).allMatch(Glob::isCharacter);
+    }
+
+    /** The text before the first wildcard, without escapes. Every text that matches begins with it. */
+    public String prefix() {
+        StringBuilder prefix = new StringBuilder();
+        IntStream.of(tokens()).takeWhile(Glob::isCharacter).forEach(token -> prefix.append((char) token));
+        return prefix.toString();
+    }
+
+    private static boolean isCharacter(int token) {
+        return token != ANY_TEXT && token != ANY_CHARACTER;
+    }
+
     /** Characters that are no wildcards: of two patterns that match, the one with more of them is the narrower. */
     public int literals() {
         return (int) pattern.chars().filter(c -> c != '*' && c != '?').count();

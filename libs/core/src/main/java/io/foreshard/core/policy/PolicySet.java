@@ -3,57 +3,70 @@ package io.foreshard.core.policy;
 import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The operators' policies in force; of those that match an item the narrowest one counts, and may inherit regions and pin from a wider one. Not thread-safe. */
+/**
+ * The operators' policies in force; of those that match an item the narrowest one counts, and may inherit regions and pin from a wider one. Each customer
+ * may have a policy, because a look-up goes through a {@link PolicyIndex}. Any number of threads may read it while none changes it.
+ */
 public final class PolicySet {
 
-    private static final Comparator<OperatorPolicy> NARROWEST_FIRST =
-            Comparator.comparingInt(OperatorPolicy::narrowness).reversed().thenComparing(OperatorPolicy::id);
-
-    private final Map<String, OperatorPolicy> byId = new TreeMap<>();
-    private List<OperatorPolicy> ordered = List.of();
+    private final Map<String, RankedPolicy> byId = new HashMap<>();
+    private final NavigableSet<RankedPolicy> ordered = new TreeSet<>(RankedPolicy.NARROWEST_FIRST);
+    private final PolicyIndex index = new PolicyIndex();
 
     /** Adds a policy or replaces the one of this id. */
     public void put(OperatorPolicy policy) {
-        byId.put(policy.id(), policy);
-        order();
+        remove(policy.id());
+        RankedPolicy ranked = RankedPolicy.of(policy);
+        byId.put(policy.id(), ranked);
+        ordered.add(ranked);
+        index.add(ranked);
     }
 
     public void remove(String id) {
-        byId.remove(id);
-        order();
+        RankedPolicy removed = byId.remove(id);
+        if (removed != null) {
+            ordered.remove(removed);
+            index.remove(removed);
+        }
     }
 
     public void replaceAll(Collection<OperatorPolicy> policies) {
         byId.clear();
-        policies.forEach(policy -> byId.put(policy.id(), policy));
-        order();
+        ordered.clear();
+        index.clear();
+        policies.forEach(this::put);
     }
 
     /** The narrowest policy that matches, with the regions and the pin that it inherits, or empty. */
     public Optional<OperatorPolicy> of(ItemId item) {
         OperatorPolicy narrowest = null;
-        for (OperatorPolicy policy : ordered) {
-            if (!policy.matches(item)) {
+        for (RankedPolicy ranked : index.of(item.customerId())) {
+            if (!ranked.matchesItem(item.itemId())) {
                 continue;
             }
-            if (!policy.inheritsResidency()) {
-                return Optional.of(narrowest == null ? policy : narrowest.withResidencyOf(policy));
+            if (!ranked.inheritsResidency()) {
+                return Optional.of(narrowest == null ? ranked.policy() : narrowest.withResidencyOf(ranked.policy()));
             }
-            narrowest = narrowest == null ? policy : narrowest;
+            narrowest = narrowest == null ? ranked.policy() : narrowest;
         }
         return Optional.ofNullable(narrowest);
     }
 
     /** The policies that decide where data may be, the narrowest first. The first one that matches an item decides for it. */
     public List<OperatorPolicy> deciding() {
-        return ordered.stream().filter(policy -> !policy.inheritsResidency()).toList();
+        return deciding(ordered.stream()).toList();
+    }
+
+    private static Stream<OperatorPolicy> deciding(Stream<RankedPolicy> policies) {
+        return policies.filter(ranked -> !ranked.inheritsResidency()).map(RankedPolicy::policy);
     }
 
     /** The policy that would decide where all items of this one may be if this one did not, or empty if no single policy matches them all. */
@@ -66,9 +79,13 @@ public final class PolicySet {
 
     /** The policies that rank below this one, decide where data may be, and match some of its items; the narrowest first. */
     public Stream<OperatorPolicy> widerThan(OperatorPolicy narrow) {
-        return deciding().stream()
-                .filter(wide -> !wide.id().equals(narrow.id()) && NARROWEST_FIRST.compare(narrow, wide) < 0)
-                .filter(wide -> new Glob(wide.customerPattern()).overlaps(new Glob(narrow.customerPattern()))
+        RankedPolicy ranked = RankedPolicy.of(narrow);
+        Glob customers = new Glob(narrow.customerPattern());
+        Stream<RankedPolicy> candidates =
+                customers.isLiteral() ? Stream.of(index.of(customers.prefix())) : ordered.stream();
+        return deciding(candidates.filter(wide -> RankedPolicy.NARROWEST_FIRST.compare(ranked, wide) < 0))
+                .filter(wide -> !wide.id().equals(narrow.id()))
+                .filter(wide -> new Glob(wide.customerPattern()).overlaps(customers)
                         && new Glob(wide.itemPattern()).overlaps(new Glob(narrow.itemPattern())));
     }
 
@@ -88,9 +105,5 @@ public final class PolicySet {
         return !homes.of(wide).containsAll(homes.of(narrow))
                 || homes.topology().regions().stream()
                         .anyMatch(region -> narrow.allowsRegion(region) && !wide.allowsRegion(region));
-    }
-
-    private void order() {
-        ordered = byId.values().stream().sorted(NARROWEST_FIRST).toList();
     }
 }

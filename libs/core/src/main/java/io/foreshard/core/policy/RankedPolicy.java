@@ -1,0 +1,27 @@
+package io.foreshard.core.policy;
+
+import io.foreshard.core.Glob;
+import java.util.Comparator;
+
+/**
+ * A policy with what every look-up needs of it, computed once. Immutable.
+ *
+ * @param narrowness see {@link OperatorPolicy#narrowness}
+ * @param matchesAllItems whether its pattern for items is {@code *}
+ * @param inheritsResidency copied here, because among many policies each further object that a look-up reads is a miss in the processor's cache
+ */
+record RankedPolicy(OperatorPolicy policy, int narrowness, boolean matchesAllItems, boolean inheritsResidency) {
+
+    static final Comparator<RankedPolicy> NARROWEST_FIRST = Comparator.comparingInt(RankedPolicy::narrowness)
+            .reversed()
+            .thenComparing(ranked -> ranked.policy().id());
+
+    static RankedPolicy of(OperatorPolicy policy) {
+        return new RankedPolicy(
+                policy, policy.narrowness(), new Glob(policy.itemPattern()).matchesAll(), policy.inheritsResidency());
+    }
+
+    boolean matchesItem(String itemId) {
+        return matchesAllItems || new Glob(policy.itemPattern()).matches(itemId);
+    }
+}
