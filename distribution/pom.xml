@@ -135,6 +135,31 @@
       <dependencies>
         <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId><scope>test</scope></dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- The tests try what the manual names with the real thing. Neither file is on a class path or in the archive. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-inputs</id>
+                <phase>package</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>2.3.5</version><classifier>all</classifier></artifactItem>
+                    <artifactItem><groupId>org.apache.flink</groupId><artifactId>flink-kubernetes-operator-api</artifactId><version>1.16.1</version></artifactItem>
+                  </artifactItems>
+                  <stripVersion>true</stripVersion>
+                  <overWriteReleases>true</overWriteReleases>
+                  <outputDirectory>${project.build.directory}/test-inputs</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 

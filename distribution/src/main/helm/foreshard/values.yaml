@@ -51,6 +51,7 @@ init:
 # Both jobs run in that region too. They need the Flink Kubernetes Operator; turn them off if you submit them in another way.
 jobs:
   enabled: true
+  # The operator knows this version from its release 1.16 on.
   flinkVersion: v2_3
   # A folder that all pods of Flink reach, such as s3://bucket/foreshard. It holds checkpoints, savepoints and job graphs.
   stateDirectory: ""

@@ -2,15 +2,18 @@
 {{- $self := dict "root" . "part" "jobs" -}}
 {{- $account := printf "%s-jobs" (include "foreshard.name" .) -}}
 {{- $state := required "jobs.stateDirectory is missing: name a folder that all pods of Flink reach" .Values.jobs.stateDirectory | trimSuffix "/" -}}
+{{- /* Helm would delete the account and its rights before the jobs, which need both to take their last savepoints. */ -}}
+{{- $keep := dict "helm.sh/resource-policy" "keep" -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "foreshard.metadata" $self | nindent 2 }}
-  annotations: {{- toYaml .Values.jobs.serviceAccountAnnotations | nindent 4 }}
+  annotations: {{- merge (dict) .Values.jobs.serviceAccountAnnotations $keep | toYaml | nindent 4 }}
 ---
 # A job manager starts its task managers, and keeps its leadership and its latest checkpoint in ConfigMaps.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "foreshard.metadata" $self | nindent 2 }}
+  annotations: {{- toYaml $keep | nindent 4 }}
 rules:
   - apiGroups: [""]
     resources: [pods, configmaps]
@@ -26,6 +29,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{- include "foreshard.metadata" $self | nindent 2 }}
+  annotations: {{- toYaml $keep | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $account }}}
 subjects:
   - {kind: ServiceAccount, name: {{ $account }}, namespace: {{ .Release.Namespace }}}

@@ -49,7 +49,6 @@ final class ApiServer implements AutoCloseable {
                 ChildProcess.start(ChildProcess.Spec.of("kube-apiserver", command, folder, folder.resolve("log")));
         resources.add(server::kill);
         helmOptions = List.of(
-                "--dry-run=server",
                 "--kubeconfig=/dev/null",
                 "--kube-apiserver=https://127.0.0.1:" + port,
                 "--kube-token=" + token,
@@ -74,7 +73,7 @@ final class ApiServer implements AutoCloseable {
                 Stream.concat(kubectl.stream(), Tool.command(words).stream()).toList());
     }
 
-    /** Runs a command of Helm that sees the objects here, and changes none. */
+    /** Runs a command of Helm against this server. */
     Programs.Result helm(List<String> command) {
         return Programs.run(
                 Stream.concat(command.stream(), helmOptions.stream()).toList());

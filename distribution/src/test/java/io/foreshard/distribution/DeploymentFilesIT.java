@@ -9,11 +9,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +47,11 @@ class DeploymentFilesIT {
                     server.ask("label", "namespace", "default", "pod-security.kubernetes.io/enforce=restricted"));
             assertAccepted(server.ask("create", "serviceaccount", "default"));
             assertAccepted(server.create(chart.text()));
-            String moved =
-                    server.helm(Chart.command(Chart.EXAMPLE, "region=eu-west")).output();
+            String moved = server.helm(Stream.concat(
+                                    Chart.command(Chart.EXAMPLE, "region=eu-west").stream(),
+                                    Stream.of("--dry-run=server"))
+                            .toList())
+                    .output();
             assertTrue(moved.contains("serves us-east and cannot become eu-west"), moved);
 
             // The level is enforced on pods alone, and no controller runs that would create them.
@@ -61,6 +67,37 @@ class DeploymentFilesIT {
             String refusal = server.create(pod(((ObjectNode) pods.get(0)).without("securityContext")))
                     .output();
             assertTrue(refusal.contains("violates PodSecurity"), refusal);
+        }
+    }
+
+    @Test
+    @Tag("kubernetes")
+    void theJobsKeepTheirRightsWhenTheChartIsRemovedAndItCanBeInstalledAgain() throws IOException {
+        // No controller would run the hook that calls "foreshard init".
+        List<String> install = Tool.command(
+                "helm",
+                "install",
+                "foreshard",
+                Chart.FOLDER,
+                "--values",
+                Chart.EXAMPLE,
+                "--set",
+                "region=us-east",
+                "--no-hooks");
+        try (ApiServer server = new ApiServer(folder)) {
+            defineCustomResources(server);
+            assertAccepted(server.helm(install));
+            assertAccepted(server.ask("get", "flinkdeployment", "foreshard-analyzer", "foreshard-planner"));
+
+            assertAccepted(server.helm(Tool.command("helm", "uninstall", "foreshard", "--no-hooks")));
+
+            assertEquals(
+                    1,
+                    server.ask("get", "flinkdeployment", "foreshard-analyzer").exitCode());
+            assertAccepted(server.ask("get", "serviceaccount,role,rolebinding", "foreshard-jobs"));
+            assertAccepted(server.ask(
+                    "auth", "can-i", "update", "configmaps", "--as=system:serviceaccount:default:foreshard-jobs"));
+            assertAccepted(server.helm(install));
         }
     }
 
@@ -113,14 +150,21 @@ class DeploymentFilesIT {
         assertFalse(findings.contains(name), findings);
     }
 
-    /** The operators' own definitions are not part of this project. Without a folder of them in FORESHARD_TEST_CRDS, any fields are accepted. */
+    /**
+     * Flink's operator publishes its definitions in a jar. For those of Prometheus' operator any fields are accepted, unless FORESHARD_TEST_CRDS names a folder
+     * with the real ones.
+     */
     private static void defineCustomResources(ApiServer server) throws IOException {
+        try (FileSystem jar =
+                FileSystems.newFileSystem(Tool.THIRD_PARTY.resolve("flink-kubernetes-operator-api.jar"))) {
+            assertAccepted(server.create(
+                    Files.readString(jar.getPath("META-INF/fabric8/flinkdeployments.flink.apache.org-v1.yml"))));
+        }
         String real = System.getenv("FORESHARD_TEST_CRDS");
         assertAccepted(
                 real != null
-                        ? server.ask("create", "--filename", real)
-                        : server.create(definition("FlinkDeployment", "flink.apache.org", "v1beta1")
-                                + definition("PodMonitor", "monitoring.coreos.com", "v1")
+                        ? server.ask("apply", "--server-side", "--force-conflicts", "--filename", real)
+                        : server.create(definition("PodMonitor", "monitoring.coreos.com", "v1")
                                 + definition("PrometheusRule", "monitoring.coreos.com", "v1")));
         Await.atMost(Duration.ofMinutes(1))
                 .everyMillis(500)

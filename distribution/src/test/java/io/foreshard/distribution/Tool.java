@@ -13,6 +13,9 @@ final class Tool {
     static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
     static final Path ARCHIVE = PROJECT.resolve("target/dist/foreshard");
 
+    /** Other makers' files that the manual names. The build takes them from Maven Central. */
+    static final Path THIRD_PARTY = Path.of("target/test-inputs").toAbsolutePath();
+
     private Tool() {}
 
     /** Returns what it has printed. */
