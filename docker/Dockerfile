@@ -13,6 +13,7 @@ RUN useradd --system --uid 10001 foreshard
 COPY --from=build /src/target/dist/foreshard /opt/foreshard
 COPY docker/healthy /usr/local/bin/
 COPY docker/entrypoint /opt/foreshard/lib/
+COPY docker/extra /opt/foreshard/extra
 # Kubernetes can only verify of a number that it is not root.
 USER 10001
 ENV PATH="/opt/foreshard/bin:$PATH"

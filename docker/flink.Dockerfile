@@ -11,6 +11,8 @@ RUN --mount=type=cache,target=/root/.m2,sharing=locked \
 FROM flink:2.3.0-java17
 COPY --from=build /src/target/dist/foreshard/flink/foreshard-flink-jobs-*-all.jar /opt/foreshard/foreshard-flink-jobs.jar
 COPY docker/healthy docker/submit-jobs /usr/local/bin/
+# In application mode, Flink puts the jars of this folder behind that of the jobs.
+COPY docker/extra /opt/flink/usrlib
 # A container with a read-only root cannot switch on a plugin at its start. Example: --build-arg FILE_SYSTEM=s3-fs-presto
 ARG FILE_SYSTEM=
 RUN [ -z "$FILE_SYSTEM" ] || install -D -m 644 -t "/opt/flink/plugins/$FILE_SYSTEM" /opt/flink/opt/flink-"$FILE_SYSTEM"-*.jar

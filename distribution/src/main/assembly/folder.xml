@@ -17,6 +17,7 @@
   <fileSets>
     <fileSet><directory>src/main/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></fileSet>
     <fileSet><directory>src/main/lib</directory><outputDirectory>lib</outputDirectory><fileMode>0644</fileMode></fileSet>
+    <fileSet><directory>../docker/extra</directory><outputDirectory>extra</outputDirectory><includes><include>README.txt</include></includes><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/conf</directory><outputDirectory>conf</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>src/main/monitoring</directory><outputDirectory>monitoring</outputDirectory><fileMode>0644</fileMode></fileSet>
     <fileSet><directory>../clients/middleware</directory><outputDirectory>middleware</outputDirectory><fileMode>0644</fileMode></fileSet>

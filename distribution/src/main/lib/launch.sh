@@ -1,5 +1,5 @@
 # Starts Java for the programs in bin. JAVA_HOME chooses the JRE (17 or later), JAVA_OPTS goes to the JVM after the flags that the
-# program needs. Files in conf go before those in the jars.
+# program needs. Files in conf go before those in the jars, and the jars in extra come last, so that they replace no library of ours.
 # shellcheck shell=sh
 
 launch() {
@@ -12,5 +12,5 @@ launch() {
     flags=$1
     shift
     # shellcheck disable=SC2086
-    exec "$java" $flags ${JAVA_OPTS:-} -cp "$home/conf:$home/lib/*" "$@"
+    exec "$java" $flags ${JAVA_OPTS:-} -cp "$home/conf:$home/lib/*:$home/extra/*" "$@"
 }

@@ -18,6 +18,8 @@ import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.StoreKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +63,8 @@ class ArchiveIT {
                 .inheritIO()
                 .start();
         assertEquals(0, tar.waitFor());
+        // This library brings an older Netty, which must not reach any of the programs.
+        Files.copy(Tool.THIRD_PARTY.resolve("aws-msk-iam-auth-all.jar"), home.resolve("extra/login.jar"));
         chmod("a+rX,a-w");
         keep(() -> chmod("u+w"));
         LocalStack stack = keep(LocalStack.start(options(), Progress.SILENT));
@@ -232,6 +236,16 @@ class ArchiveIT {
         }
         for (ChildProcess job : running) {
             awaitLine(job, "from INITIALIZING to RUNNING");
+        }
+    }
+
+    @Test
+    void the_jar_of_the_jobs_has_the_licences_that_its_libraries_only_name() throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(only(home.resolve("flink"), ".jar"))) {
+            assertTrue(
+                    Files.readString(jar.getPath("META-INF/licenses/re2j.txt")).contains("The Go Authors"));
+            assertTrue(Files.readString(jar.getPath("META-INF/licenses/zstd-jni.txt"))
+                    .contains("Luben Karavelov"));
         }
     }
 

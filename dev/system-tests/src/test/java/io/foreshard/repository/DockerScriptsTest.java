@@ -69,7 +69,8 @@ class DockerScriptsTest {
                         StandardCopyOption.COPY_ATTRIBUTES)
                 .toString();
         Files.copy(Repository.ROOT.resolve("distribution/src/main/lib/launch.sh"), lib.resolve("launch.sh"));
-        String java = "java -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent() + "/conf:" + lib + "/* ";
+        String java = "java -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent() + "/conf:" + lib + "/*:"
+                + lib.getParent() + "/extra/* ";
         assertEquals(
                 new Outcome(0, java + "io.foreshard.executor.MigrationExecutor --id one\n"),
                 run(entryPoint, "io.foreshard.executor.MigrationExecutor", "--id", "one"));
@@ -87,6 +88,17 @@ class DockerScriptsTest {
                                 + folder
                                 + "/state/checkpoints/MigrationPlanner --class io.foreshard.flink.MigrationPlanner jobs.jar --config f.yaml"),
                 submissions());
+    }
+
+    @Test
+    void extraJarsGoOnTheClassPathOfAJob() throws Exception {
+        jobs = List.of(job(ANALYZER, "RUNNING"));
+        Path jar =
+                Files.createFile(Files.createDirectory(folder.resolve("extra")).resolve("login.jar"));
+
+        String submission = submissions().get(0);
+
+        assertTrue(submission.contains(" --classpath file://" + jar + " --class "), submission);
     }
 
     @Test
@@ -174,6 +186,8 @@ class DockerScriptsTest {
                         "-Dfrom=environment",
                         "JOBS_JAR",
                         "jobs.jar",
+                        "JOBS_EXTRA",
+                        folder.resolve("extra").toString(),
                         "JOBS_STATE",
                         folder.resolve("state").toString()));
         Process process = builder.start();
