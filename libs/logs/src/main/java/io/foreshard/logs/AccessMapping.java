@@ -255,14 +255,21 @@ public final class AccessMapping {
     }
 
     private static Decoded<AccessEvent> missing(String role, LogField field, Map<String, String> record) {
-        String whole = value(record, LogField.named(field.name()));
-        String problem = !record.containsKey(field.name())
-                ? "there is no field " + LogText.quoted(field.name())
-                : whole == null || LogText.isPlaceholder(whole) || value(record, field) != null
-                        ? "the field " + LogText.quoted(field.name()) + " is empty"
-                        : "the pattern does not match the field " + LogText.quoted(field.name());
         return Decoded.rejected(
                 RejectionReason.MISSING_FIELD,
-                "no " + role + ": " + problem + "; the fields are " + LogText.listed(record.keySet()));
+                "no " + role + ": " + whyMissing(field, record) + "; the fields are "
+                        + LogText.listed(record.keySet()));
+    }
+
+    private static String whyMissing(LogField field, Map<String, String> record) {
+        String name = LogText.quoted(field.name());
+        String whole = value(record, LogField.named(field.name()));
+        if (whole == null) {
+            return record.containsKey(field.name()) ? "the field " + name + " is empty" : "there is no field " + name;
+        }
+        String text = Objects.requireNonNullElse(value(record, field), whole);
+        return LogText.isPlaceholder(text)
+                ? "the field " + name + " holds " + LogText.quoted(text) + ", which is taken for a missing value"
+                : "the pattern does not match the field " + name;
     }
 }

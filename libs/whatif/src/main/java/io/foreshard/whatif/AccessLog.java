@@ -36,11 +36,14 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped) {
     /**
      * Reads a file whose mapping can be guessed.
      *
-     * @param progress gets a line now and then
+     * @param progress gets a line now and then, and a warning for each field that is doubtful
      * @throws IllegalArgumentException if there is no access, or more than can be replayed
      */
     public static AccessLog read(Path file, Consumer<String> progress) throws IOException {
-        return new LogReading(progress).read(List.of(new LogFile(file, null)), ReadOptions.NONE, guessed -> {});
+        LogReading reading = new LogReading(progress);
+        AccessLog log = reading.read(List.of(new LogFile(file, null)), ReadOptions.NONE, guessed -> {});
+        Notes.ofGuesses(reading.warnings()).forEach(progress);
+        return log;
     }
 
     public SortedSet<Region> regions() {

@@ -30,6 +30,7 @@ final class LogReading {
     private final Progress progress;
     private final List<Access> accesses = new ArrayList<>();
     private final CountryCodes countryCodes = new CountryCodes();
+    private final List<String> warnings = new ArrayList<>();
 
     // A log names each region and item many times, so they are kept only once.
     private final Map<String, Region> regions = new HashMap<>();
@@ -48,6 +49,7 @@ final class LogReading {
         SkippedRows skipped = new SkippedRows();
         try (LogFiles all = new LogFiles(options, skipped)) {
             countryCodes.addAll(all.read(files, onMapping, this::keep));
+            warnings.addAll(all.warnings());
         }
         accesses.sort(Comparator.comparingLong(Access::timestampMillis));
         if (accesses.isEmpty()) {
@@ -64,6 +66,11 @@ final class LogReading {
     /** Returns which values of the files were read as the codes of countries. */
     CountryCodes countryCodes() {
         return countryCodes;
+    }
+
+    /** Returns the questions in spite of which a field was taken. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     private void keep(AccessEvent event) {

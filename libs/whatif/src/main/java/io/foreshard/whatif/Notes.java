@@ -36,6 +36,10 @@ final class Notes {
         return note.startsWith(WARNING);
     }
 
+    static List<String> ofGuesses(List<String> questions) {
+        return questions.stream().map(question -> WARNING + question).toList();
+    }
+
     /** @param known the regions that an access or the configuration names */
     static List<String> ofHome(@Nullable Region home, SortedSet<Region> known) {
         return home == null || known.contains(home)

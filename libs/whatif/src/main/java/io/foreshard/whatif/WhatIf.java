@@ -161,6 +161,7 @@ public final class WhatIf implements Callable<Integer> {
         SortedSet<Region> regions = log.regions();
         Assumptions assumptions = model.assumptions(home == null ? null : home(home, regions, options), isPlain());
         List<String> notes = new ArrayList<>(Notes.ofHome(assumptions.home(), knownRegions(regions, options)));
+        notes.addAll(Notes.ofGuesses(reading.warnings()));
         notes.addAll(Notes.ofCountries(reading.countryCodes()));
         if (assumptions.home() != null) {
             regions.add(assumptions.home());

@@ -14,6 +14,8 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a user reads who gives what-if a log that was not made for it. */
 class UntidyLogsTest {
@@ -100,17 +102,19 @@ class UntidyLogsTest {
     void theVerdictSaysThatMuchWasLeftOut() throws IOException {
         run(0, table("region", "NULL", "eu", "eu", "eu"));
         assertPrintedInOrder(
-                "no region: the field 'region' is empty",
+                "no region: the field 'region' holds 'NULL', which is taken for a missing value",
                 "skipped 1 row,",
                 "are remote; but this leaves out 25.0 % of the log, which could not be mapped.\n");
         assertNotPrinted("from null");
     }
 
     @Test
-    void statesThatLookLikeCountriesGiveAQuestionAndThenAWarning() throws IOException {
+    void statesThatLookLikeCountriesGiveWarnings() throws IOException {
         String states = table("region", "CA", "DE", "CO", "TX");
-        run(2, states);
-        assertPrintedInOrder("A state or a province is no region", "--region region (such as 'CA'");
+        run(0, states);
+        assertPrintedInOrder(
+                "Warning: Which one holds the region? A state or a province is no region",
+                "--region region (such as 'CA'");
 
         run(0, states, "--region=region");
         assertPrintedInOrder("Warning: ", "DE as eu-central; CA, CO as us-east.", "such as 'TX'", "orth it: ");
@@ -188,9 +192,9 @@ class UntidyLogsTest {
 
     @Test
     void twoPlausibleFieldsAreBothNamedWithTheirFlags() throws IOException {
-        run(2, "time,org_id,workspace_id,country\n1767254400,a,x,DE\n1767254401,a,y,JP\n");
+        run(0, "time,org_id,workspace_id,country\n1767254400,a,x,DE\n1767254401,a,y,JP\n");
         assertPrintedInOrder(
-                "Which one holds the customer?", "--customer org_id (such as 'a')", "--customer workspace_id");
+                "Warning: Which one holds the customer?", "--customer org_id (such as 'a')", "--customer workspace_id");
 
         run(2, table("cloud_region,client_country", "us-east-1,DE", "us-east-1,JP"));
         assertPrintedInOrder("--region cloud_region", "--region client_country");
@@ -237,10 +241,102 @@ class UntidyLogsTest {
 
     @Test
     void aFieldThatMostRecordsLackIsNotTakenInSilence() throws IOException {
-        run(2, "time,tenant,who,country\n1767254400,x,a,DE\n1767254401,,b,DE\n1767254402,,c,DE\n");
-        assertPrintedInOrder("missing from most records", "--customer tenant");
+        run(0, "time,tenant,who,country\n1767254400,x,a,DE\n1767254401,,b,DE\n1767254402,,c,DE\n");
+        assertPrintedInOrder("Warning: ", "missing from most records", "--customer tenant");
 
         run(0, table("event_time,country", "1767254400,DE", ",DE", ",DE"));
         assertPrintedInOrder("time: time", "3 accesses");
+    }
+
+    private static String logOfRelease03(String name) throws IOException {
+        return Files.readString(Path.of("src/test/resources/cases", name));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            two-regions.jsonl    | region         | reads t0:* from us-east-1 | --region home_region
+            origin-country.jsonl | origin_country | reads t0:* from eu-west   | --region origin_country
+            canada-germany.csv   | region         | reads acme:* from us-east | --alias us-west=CA,WA
+            """)
+    void aRegionThatRelease03TookIsTakenWithTheQuestionAsAWarning(
+            String file, String field, String first, String advice) throws IOException {
+        run(0, logOfRelease03(file));
+        assertPrintedInOrder(
+                "region: " + field + "\n", first, "Warning: Which one holds the region?", advice, "orth it: ");
+        assertNotPrinted("skipped");
+
+        run(0, logOfRelease03(file), "--region=" + field);
+        assertNotPrinted("Which one");
+    }
+
+    @Test
+    void aCountryStillComesBeforeUnknownNamesAndNoneIsStillNoCustomer() throws IOException {
+        run(0, logOfRelease03("dc-and-country.jsonl"));
+        assertPrintedInOrder("region: country");
+
+        run(0, logOfRelease03("named-none.csv"));
+        assertPrintedInOrder("no customer: the field 'customer' holds 'none', which is taken for a missing value");
+        assertNotPrinted("is empty");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            time,customer,region,country                     | @,a,eu-west,DE | @,b,eu-west,JP | region: region
+            time,customer,client_region,home_region          | @,a,eu,us      | @,b,us,us      | region: client_region
+            time,customer,origin_country,destination_country | @,a,DE,US      | @,b,JP,US      | region: origin_country
+            time,customer,country,card_country               | @,a,DE,US      | @,b,JP,FR      | region: country
+            time,customer,geo_region                         | @,a,north      | @,b,south      | region: geo_region
+            time,user_id,account_id,region                   | @,a,x,eu       | @,b,x,us       | customer: user_id
+            time,tenant,user,region                          | @,a,x,eu       | @,a,y,us       | customer: tenant
+            time,kubernetes.labels.tenant,region             | @,a,eu         | @,b,us         | customer: kubernetes.labels.tenant
+            time,user,region                                 | @,anonymous,eu | @,b,us         | customer: user
+            session_time,customer,region                     | @,a,eu         | @,b,us         | time: session_time
+            start_time,end_time,customer,region              | @,1767259999,a,eu | @,1767259999,b,us | time: start_time
+            """)
+    void otherFieldsThatRelease03TookAreTakenWithAWarning(String header, String first, String second, String taken)
+            throws IOException {
+        run(0, String.join("\n", header, first, second, "").replace("@", "1767254400"));
+        assertPrintedInOrder(taken + "\n", "2 accesses");
+        assertPrintedInOrder("Warning: Which one holds the " + taken.substring(0, taken.indexOf(':')) + "?");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            time,asOrg,region                             | @,a,eu       | @,b,us
+            time,is_customer,region                       | @,true,eu    | @,false,us
+            time,customer,server_region,client_region     | @,a,eu,us    | @,b,us,eu
+            time,customer,geo_region,country,card_country | @,a,NY,US,DE | @,b,TX,US,JP
+            """)
+    void aFieldThatIsClearlyWrongIsNotTaken(String header, String first, String second) throws IOException {
+        run(2, String.join("\n", header, first, second, "").replace("@", "1767254400"));
+        assertPrintedInOrder("Which one holds the ");
+    }
+
+    @Test
+    void aDoubtfulFileThatAFolderBringsAlongIsLeftOut() throws IOException {
+        Path more = Files.createDirectory(folder.resolve("more"));
+        Files.writeString(more.resolve("customers.csv"), "customer,signup_date,billing_country\nacme,1767254400,DE\n");
+        run(0, table("region", "eu", "us"), more.toString());
+        assertPrintedInOrder("2 accesses");
+        assertPrintedInOrder("leaves out 1 file");
+    }
+
+    @Test
+    void filesWithSimilarNamesAndOtherFieldsHaveTheirOwnMappings() throws IOException {
+        Path other =
+                Files.writeString(folder.resolve("log2"), "{\"time\":1767254400,\"org\":\"a\",\"region\":\"eu\"}\n");
+        run(0, "{\"time\":1767254460,\"tenant\":\"b\",\"region\":\"us\"}\n", other.toString());
+        assertPrintedInOrder("customer: org", "customer: tenant", "2 accesses");
+    }
+
+    @Test
+    void aTableWhoseFirstColumnHoldsPairsIsNoLogfmt() throws IOException {
+        run(
+                0,
+                "labels,time,customer,region\napp=shop tier=web,1767254400,acme,eu\napp=shop tier=db,1767254460,acme,us\n");
+        assertPrintedInOrder("format: csv", "2 accesses");
+
+        run(0, "Started with web, db, cache\n" + "time=1767254400 tenant=acme region=eu\n".repeat(2));
+        assertPrintedInOrder("format: logfmt", "2 accesses");
     }
 }

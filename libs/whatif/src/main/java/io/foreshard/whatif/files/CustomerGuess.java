@@ -44,35 +44,41 @@ record CustomerGuess(LogSample sample) {
     private static final List<String> CUSTOMER_FOLDERS =
             List.of("tenants", "customers", "orgs", "organizations", "accounts", "workspaces");
 
-    /** With these words, an organization is the client's provider, and an account or a user is not the one who asks. */
-    private static final Set<String> OF_OTHERS = Set.of(
-            "as",
-            "asn",
-            "isp",
-            "ip",
-            "geo",
-            "geoip",
-            "network",
-            "carrier",
-            "cloud",
-            "issuer",
-            "tls",
-            "ssl",
-            "kubernetes",
-            "process",
-            "destination",
-            "target");
+    /** With these words, an organization is the client's provider or the issuer of its certificate. */
+    private static final Set<String> OF_PROVIDERS =
+            Set.of("as", "asn", "isp", "ip", "geo", "geoip", "carrier", "issuer");
 
-    private static final Pattern NO_ID = Pattern.compile("(?i)true|false|yes|no|anonymous|AS[0-9]+ .*");
+    /** With these words, an account or a user is usually not the one who asks. */
+    private static final Set<String> OF_OTHERS =
+            Set.of("network", "cloud", "tls", "ssl", "kubernetes", "process", "destination", "target");
+
+    private static final Pattern NO_ID = Pattern.compile("(?i)true|false|yes|no|AS[0-9]+ .*");
 
     Guess guess() {
-        List<LogField> own = sample.named(OWN_CUSTOMERS).filter(sample::isUsed).toList();
-        Stream<LogField> inPaths = sample.endingIn(PATHS)
+        return byValues().orFirstOf(this::byName, (field, rival) -> LogSample.hasWord(field, OF_OTHERS));
+    }
+
+    private Stream<LogField> byName() {
+        Stream<LogField> candidates = inOrder(
+                        sample.named(OWN_CUSTOMERS), sample.endingIn(CUSTOMERS), inPaths(), sample.endingIn(USERS))
+                .filter(field -> sample.isUsed(field) && ids(field) > 0)
+                .filter(field ->
+                        !LogSample.hasWord(field, OF_PROVIDERS) && !sample.mostly(field, NO_ID.asMatchPredicate()));
+        return fullest(candidates, this::ids);
+    }
+
+    private Stream<LogField> inPaths() {
+        return sample.endingIn(PATHS)
                 .flatMap(field -> CUSTOMER_FOLDERS.stream().map(folder -> part(field, "/" + folder + "/([^/? ]+)")));
+    }
+
+    private Guess byValues() {
+        List<LogField> own = sample.named(OWN_CUSTOMERS).filter(sample::isUsed).toList();
         List<LogField> tenants = inOrder(
                         sample.endingIn(CUSTOMERS).filter(this::holdsIds),
-                        inPaths.filter(
-                                field -> ids(field) * 50 >= sample.records().size()))
+                        inPaths()
+                                .filter(field ->
+                                        ids(field) * 50 >= sample.records().size()))
                 .toList();
         Stream<LogField> users = sample.endingIn(USERS).filter(this::holdsIds);
         Guess guess = Guess.among(
@@ -96,7 +102,8 @@ record CustomerGuess(LogSample sample) {
     private boolean holdsIds(LogField field) {
         return ids(field) * 10 >= sample.records().size()
                 && !LogSample.hasWord(field, OF_OTHERS)
-                && !sample.mostly(field, NO_ID.asMatchPredicate());
+                && !LogSample.hasWord(field, OF_PROVIDERS)
+                && !sample.mostly(field, NO_ID.asMatchPredicate().or("anonymous"::equalsIgnoreCase));
     }
 
     /** An id and a name of the same customer give the same answer. */

@@ -6,15 +6,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that may hold one part of an access. Exactly one is an answer, unless there is a doubt; anything else becomes a question. Immutable.
+ * The fields that may hold one part of an access. Exactly one is an answer, unless there is a doubt; anything else becomes a question. Release 0.3 never asked
+ * where a field had a fitting name, and scripts rely on that, so a question with a fallback is only a warning. Immutable.
  *
  * @param doubt a sentence on why even a single field is not taken; empty if there is none
+ * @param fallback the one of the fields that is taken in spite of the question
  */
-record Guess(List<LogField> fields, String doubt) {
+record Guess(List<LogField> fields, String doubt, @Nullable LogField fallback) {
 
     static final Guess NONE = new Guess(List.of(), "");
 
@@ -22,6 +26,10 @@ record Guess(List<LogField> fields, String doubt) {
     private static final double NEARLY_AS_FULL = 0.9;
 
     private static final int MAX_OFFERED = 4;
+
+    Guess(List<LogField> fields, String doubt) {
+        this(fields, doubt, null);
+    }
 
     static Guess of(LogField field) {
         return new Guess(List.of(field), "");
@@ -40,6 +48,23 @@ record Guess(List<LogField> fields, String doubt) {
 
     boolean isAnswer() {
         return fields.size() == 1 && doubt.isEmpty();
+    }
+
+    /**
+     * Gives a question the first of these candidates as its fallback, unless one of the fields in question is clearly better. An answer stays as it is.
+     *
+     * @param byName the candidates in the order of their names, however unlikely they are
+     */
+    Guess orFirstOf(Supplier<Stream<LogField>> byName, BiPredicate<LogField, LogField> isClearlyWorse) {
+        LogField first = isAnswer() ? null : byName.get().findFirst().orElse(null);
+        if (first == null
+                || fields.stream().anyMatch(rival -> !rival.equals(first) && isClearlyWorse.test(first, rival))) {
+            return this;
+        }
+        return new Guess(
+                Stream.concat(Stream.of(first), fields.stream()).distinct().toList(),
+                fields.isEmpty() ? "By its name or its values, the best candidate may hold something else." : doubt,
+                first);
     }
 
     /** Keeps the candidates that are of use in about as many records as the best of them, in their order. */

@@ -1,6 +1,7 @@
 package io.foreshard.whatif.files;
 
 import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.LogField;
 import io.foreshard.logs.AccessMapping;
 import io.foreshard.logs.AddressDatabase;
 import io.foreshard.logs.CountryCodes;
@@ -18,11 +19,14 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipException;
 
 /**
@@ -40,6 +44,7 @@ public final class LogFiles implements Closeable {
     private final AddressDatabase addresses;
     private final List<Kind> kinds = new ArrayList<>();
     private final CountryCodes countryCodes = new CountryCodes();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     /** A pipe cannot be opened again. */
     private final Map<LogFile, OpenLog> pipes = new HashMap<>();
@@ -104,6 +109,11 @@ public final class LogFiles implements Closeable {
         return countryCodes;
     }
 
+    /** Returns the questions in spite of which {@link #read} has taken a field. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
     private void sample(LogFile file, int count) throws IOException {
         OpenLog log = new OpenLog(file.path(), options.mapping(), count);
         if (Files.isRegularFile(file.path())) {
@@ -119,7 +129,8 @@ public final class LogFiles implements Closeable {
         rows.stream().limit(count).forEach(row -> row.fields().ifDecodedOrElse(records::add, rejected -> {}));
         Set<String> names = new LogSample(records).names();
         Kind kind = kinds.stream()
-                .filter(known -> known.admits(file, log.format(), names))
+                .filter(known ->
+                        known.admits(file, log.format(), names) && !needOwnMappings(known, file, records, names))
                 .findFirst()
                 .orElse(null);
         if (kind == null) {
@@ -129,6 +140,31 @@ public final class LogFiles implements Closeable {
         kind.files().add(file);
         kind.names().addAll(names);
         records.stream().limit(kind.sample().size() < SAMPLE ? count : 1).forEach(kind.sample()::add);
+    }
+
+    /** Files such as app1.log and app2.log look like a rotation. They are none if each is a log, and lacks a field that the other is read by. */
+    private boolean needOwnMappings(Kind kind, LogFile file, List<Map<String, String>> records, Set<String> names) {
+        return !kind.names().containsAll(names)
+                && !names.containsAll(kind.names())
+                && !kind.names().containsAll(neededFields(kind.format(), records, List.of(file)))
+                && !names.containsAll(neededFields(kind.format(), kind.sample(), kind.files()));
+    }
+
+    /** Returns none if the records give no mapping, or if the fields are inside an envelope. */
+    private List<String> neededFields(
+            AccessLogConfiguration format, List<Map<String, String>> records, List<LogFile> files) {
+        AccessLogConfiguration own;
+        try {
+            own = new MappingGuess(options, format, records, files, addresses).complete();
+        } catch (IllegalArgumentException noMapping) {
+            return List.of();
+        }
+        return own.envelopeOrNull() != null
+                ? List.of()
+                : Stream.of(own.customerOrNull(), own.timeOrNull(), own.regionOrNull())
+                        .filter(Objects::nonNull)
+                        .map(LogField::name)
+                        .toList();
     }
 
     private void readWithoutRecords(Kind kind) throws IOException {
@@ -150,7 +186,7 @@ public final class LogFiles implements Closeable {
     private void readKind(Kind kind, Consumer<AccessLogConfiguration> onMapping, Consumer<AccessEvent> onAccess)
             throws IOException {
         LogFile first = kind.files().get(0);
-        MappingGuess guess = new MappingGuess(options, kind.format(), kind.sample(), first.region() == null, addresses);
+        MappingGuess guess = new MappingGuess(options, kind.format(), kind.sample(), kind.files(), addresses);
         AccessLogConfiguration completed;
         try {
             completed = guess.complete();
@@ -163,6 +199,7 @@ public final class LogFiles implements Closeable {
             return;
         }
         onMapping.accept(completed);
+        guess.warnings().forEach(warning -> warnings.add(VisibleText.of(warning)));
         RegionNames regions = guess.regionNames();
         AccessMapping mapping = new AccessMapping(completed, regions).skippingPlaceholders();
         for (LogFile file : kind.files()) {

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Completes a mapping from the first records of a log, by the names and the values of its fields. What is not obvious becomes a question. For one use by one thread. */
+/** Completes a mapping from the first records of a log, by the names and the values of its fields. What is not obvious becomes a question or a warning. For one use by one thread. */
 final class MappingGuess {
 
     private static final List<String> ENVELOPES =
@@ -43,27 +43,30 @@ final class MappingGuess {
 
     private final ReadOptions options;
     private final boolean needsRegion;
+    private final boolean takesFallbacks;
     private final AddressDatabase addresses;
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private AccessLogConfiguration mapping;
     private LogSample sample;
 
     /**
      * @param mapping the user's, with the format that the file turned out to have
      * @param records at least one
-     * @param needsRegion false if the file stands for a region
+     * @param files those that the records come from; one that the user has not named need not be a log, so any doubt about it is a question
      */
     MappingGuess(
             ReadOptions options,
             AccessLogConfiguration mapping,
             List<Map<String, String>> records,
-            boolean needsRegion,
+            List<LogFile> files,
             AddressDatabase addresses) {
         this.addresses = addresses;
         this.options = options;
         this.mapping = mapping;
         this.sample = new LogSample(records);
-        this.needsRegion = needsRegion;
+        this.needsRegion = files.get(0).region() == null;
+        this.takesFallbacks = files.stream().anyMatch(LogFile::isNamed);
     }
 
     /** @throws IllegalArgumentException listing the log's fields, if one that is needed cannot be guessed, or one that was named is not there */
@@ -81,6 +84,7 @@ final class MappingGuess {
         options.fields().forEach(this::take);
         guessFields(outer, fits);
         if (!problems.isEmpty()) {
+            problems.addAll(warnings);
             if (List.of("csv", "tsv").contains(mapping.format())
                     && mapping.columns().isEmpty()) {
                 problems.add("The file was read as a table without a header. " + SkippedRows.FORMAT_HINT);
@@ -89,6 +93,11 @@ final class MappingGuess {
                     "the fields are " + LogText.listed(sample.names()) + "\n" + String.join("\n", problems));
         }
         return mapping;
+    }
+
+    /** Returns the questions in spite of which {@link #complete} has taken a field, one line each. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     private void openEnvelopes() {
@@ -197,19 +206,29 @@ final class MappingGuess {
 
     private void require(String option, @Nullable LogField given, Supplier<Guess> guessing) {
         Guess guess = given == null ? guessing.get() : Guess.of(given);
+        LogField fallback = guess.fallback();
+        String question = "Which one holds the " + option + "? ";
         if (guess.isAnswer()) {
             mapping = mapping.with(option, guess.fields().get(0));
+        } else if (fallback != null && takesFallbacks) {
+            mapping = mapping.with(option, fallback);
+            warnings.add(question + (guess.doubt().isEmpty() ? "Several may." : guess.doubt()) + " What-if takes "
+                    + fallback + ". To settle it, give " + String.join(" or ", flags(option, guess)) + ".");
         } else if (guess.fields().isEmpty()) {
-            problems.add("Which one holds the " + option + "? Give " + EXAMPLES.get(option) + ".");
+            problems.add(question + "Give " + EXAMPLES.get(option) + ".");
         } else {
-            problems.add("Which one holds the " + option + "? "
+            problems.add(question
                     + (guess.doubt().isEmpty()
                             ? "Several may. Give one of these:"
                             : guess.doubt() + " To take it as it is, give:"));
-            guess.fields()
-                    .forEach(field ->
-                            problems.add("  --" + option + " " + forShell(field.toString()) + examples(field)));
+            flags(option, guess).forEach(flag -> problems.add("  " + flag));
         }
+    }
+
+    private List<String> flags(String option, Guess guess) {
+        return guess.fields().stream()
+                .map(field -> "--" + option + " " + forShell(field.toString()) + examples(field))
+                .toList();
     }
 
     private static String forShell(String word) {

@@ -81,14 +81,16 @@ final class OpenLog implements Closeable {
             return new Opened(lineByLine(lines, LineFormat.of(auto)), auto);
         }
         AccessLogConfiguration logfmt = mapping.with("format", "logfmt");
-        if (!(given instanceof CsvFormat) && isLogfmt(LineFormat.of(logfmt), first)) {
+        Optional<TableLayout> layout = first.isEmpty() ? Optional.empty() : TableLayout.of(first);
+        if (!(given instanceof CsvFormat)
+                && layout.filter(found -> isTableWithHeader(found, first)).isEmpty()
+                && isLogfmt(LineFormat.of(logfmt), first)) {
             return new Opened(lineByLine(lines, LineFormat.of(logfmt)), logfmt);
         }
         if (!(given instanceof CsvFormat) && TableLayout.isBareCloudFront(first)) {
             AccessLogConfiguration cloudFront = describe(new TableLayout('\t', CsvFormat.CLOUDFRONT, 0), mapping);
             return new Opened(new CsvRows(lines, (CsvFormat) LineFormat.of(cloudFront)), cloudFront);
         }
-        Optional<TableLayout> layout = first.isEmpty() ? Optional.empty() : TableLayout.of(first);
         if (given instanceof CsvFormat table
                 && layout.filter(found -> !found.columns().isEmpty()).isEmpty()) {
             lines.skip(layout.map(TableLayout::linesAbove).orElse(0));
@@ -115,6 +117,19 @@ final class OpenLog implements Closeable {
                                 .replaceFirst("^[{\\]].*", "")
                                 .isEmpty())
                 || filled.stream().filter(JsonFields::isObject).count() * 2 > filled.size();
+    }
+
+    /** Such a table is no logfmt, even if its first column holds pairs. A stray line with some commas makes no table. */
+    private static boolean isTableWithHeader(TableLayout layout, List<String> lines) {
+        List<String> columns = layout.columns();
+        CsvFormat format = new CsvFormat(layout.separator(), List.of());
+        long fitting = lines.stream()
+                .filter(line -> format.cells(line).size() == columns.size())
+                .count();
+        return !columns.isEmpty()
+                && columns.stream().noneMatch(column -> column.contains("="))
+                && fitting > 1
+                && fitting * 2 > lines.size();
     }
 
     /** A table may have such pairs in a cell, but then a separator comes before them. */

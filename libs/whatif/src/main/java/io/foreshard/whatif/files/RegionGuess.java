@@ -81,6 +81,31 @@ record RegionGuess(
 
     Guess guess() {
         RegionNames known = RegionNames.of(regionsOrAreas(), aliases).locatingBy(addresses);
+        return byValues(known).orFirstOf(() -> byName(known), this::isClearlyWorse);
+    }
+
+    private Stream<LogField> byName(RegionNames known) {
+        Stream<LogField> named = inOrder(
+                sample.endingIn(List.of("region")).filter(sample::isUsed),
+                inOrder(sample.endingIn(ADDRESSES), sample.endingIn(PLACES))
+                        .filter(field -> holdsRegions(field, known)));
+        return inOrder(fullest(named, field -> sample.count(field, isRegion(field, names(field)))), inText(known));
+    }
+
+    /** A field that is named just "region" is never worse. Any other is if it holds states, or seems to be the server's while its rival does not. */
+    private boolean isClearlyWorse(LogField field, LogField rival) {
+        String name = LogSample.plain(field.name());
+        return !name.equals("region")
+                && ((name.endsWith("region") && !holdsDataCentres(field) && holdsStates(field))
+                        || (LogSample.hasWord(field, OF_OTHERS) && !LogSample.hasWord(rival, OF_OTHERS))
+                        || (!varies(field) && varies(rival)));
+    }
+
+    private Stream<LogField> inText(RegionNames known) {
+        return sample.fields().map(field -> part(field, REGION_IN_TEXT)).filter(field -> holdsRegions(field, known));
+    }
+
+    private Guess byValues(RegionNames known) {
         // The user's own ranges come before a country in the log, but that was looked up at the time and a database is
         // not.
         Stream<LogField> candidates = addresses.equals(AddressDatabase.NONE)
@@ -109,9 +134,7 @@ record RegionGuess(
                     List.of(named.get(0)),
                     "A state or a province is no region, and the only candidate seems to hold such. --alias us-west=CA,WA assigns them to one.");
         }
-        return Guess.among(
-                sample.fields().map(field -> part(field, REGION_IN_TEXT)).filter(field -> holdsRegions(field, known)),
-                (better, other) -> compete(better, other, false));
+        return Guess.among(inText(known), (better, other) -> compete(better, other, false));
     }
 
     /** Returns the field with the client's address, if there is one. */

@@ -79,11 +79,12 @@ record TimeGuess(LogSample sample, LogTime clock) {
                         times.stream().filter(TimeGuess::isOfAccess),
                         field -> sample.values(field).size()),
                 this::differ);
-        return guess.fields().isEmpty()
+        Guess orAnother = guess.fields().isEmpty()
                 ? new Guess(
                         Guess.among(times.stream(), this::differ).fields(),
                         "By its name, no field has the time of the access itself.")
                 : guess;
+        return orAnother.orFirstOf(times::stream, (field, rival) -> !isOfAccess(field) && isOfAccess(rival));
     }
 
     private static boolean isOfAccess(LogField field) {
