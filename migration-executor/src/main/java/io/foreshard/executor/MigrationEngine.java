@@ -93,7 +93,7 @@ final class MigrationEngine {
         metrics.watch(limits, stores.byPartition().keySet());
         metrics.watch(stores);
         metrics.watch(outbox);
-        metrics.watch(session::controls);
+        metrics.watch(session::controls, clock);
         metrics.watch(clocks, stores.byPartition().keySet());
     }
 

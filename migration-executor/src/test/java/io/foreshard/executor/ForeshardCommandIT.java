@@ -8,15 +8,20 @@ import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Ops;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.schemas.Verdict;
 import io.foreshard.schemas.codec.Topic;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -326,6 +331,61 @@ class ForeshardCommandIT {
         Outcome wrong = run("tail", "nonsense");
         assertEquals(1, wrong.code());
         assertTrue(wrong.err().startsWith("no topic 'nonsense'; expected one of [access-logs"), wrong.err());
+    }
+
+    @Test
+    @Order(4)
+    void the_recipe_for_backups_leaves_the_pause_of_an_operator() throws IOException {
+        List<String> recipe = Files.readAllLines(Path.of("../docs/operations/backups.md"));
+        assertEquals(0, run("pause", "--by", "ana", "--reason", "incident").code());
+
+        Outcome begun = runLine(recipe, "foreshard (pause .*)");
+        assertFalse(begun.out().contains("replaces"), begun.out());
+        assertEquals(
+                "pause\teverything\npause\tname backup\tbackup\n", run("limit").out());
+        Outcome ended = runLine(recipe, "trap 'foreshard (resume .*)' EXIT");
+
+        assertEquals("this pause has ended: backup; still paused: everything (without a name)\n", ended.out());
+        assertEquals("pause\teverything\n", run("limit").out());
+        assertEquals(0, run("resume").code());
+        assertEquals("", run("limit").out());
+    }
+
+    private Outcome runLine(List<String> lines, String pattern) {
+        String line =
+                lines.stream().filter(one -> one.matches(pattern)).findFirst().orElseThrow();
+        Outcome outcome = run(line.replaceFirst(pattern, "$1").split(" "));
+        assertEquals(0, outcome.code(), outcome.err());
+        return outcome;
+    }
+
+    @Test
+    @Order(4)
+    void a_named_pause_ends_only_by_its_name_and_is_warned_of_when_it_is_old() {
+        try (TestClient client = new TestClient(configuration)) {
+            long since = Instant.now().minus(Duration.ofHours(7)).toEpochMilli();
+            String key = client.etcd().keys().controls() + "pause/named/incident";
+            client.etcd().change("an old pause", List.of(), Ops.put(key, Json.of("since", since)));
+        }
+        assertTrue(run("pause", "--name", "incident").out().contains("this replaces the pause"));
+        assertEquals(0, run("pause", "--reason", "backup").code());
+        Outcome plain = run("resume");
+        assertEquals(0, plain.code());
+        assertTrue(plain.out().contains("still paused: everything (--name incident)"), plain.out());
+        String status = run("status", "--timeout", "1").out();
+        assertTrue(status.contains("Warning: The pause named incident has lasted 7 h."), status);
+        assertFalse(status.contains("WARNING "), "no part has a warning, which would change the exit code: " + status);
+
+        for (String name : List.of("", "a/b", "two words", ".hidden", "x".repeat(65))) {
+            assertEquals(2, run("resume", "--name", name).code(), name);
+        }
+        assertEquals(2, run("pause", "--name", "disks", "--region", "eu-west").code());
+        assertEquals(
+                "this pause has ended: incident\n",
+                run("resume", "--name", "incident").out());
+        assertEquals(
+                "there is no pause named incident\n",
+                run("resume", "--name", "incident").out());
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -129,6 +130,27 @@ class LastCopyIT {
         succeed("resume", "--item", paused.key());
         TestClient.await("the deletion", SOON, () -> hasEnded(paused));
         assertFalse(hasCopy(EU, paused));
+    }
+
+    @Test
+    @Order(1)
+    void a_named_pause_keeps_an_old_copy_although_a_plain_resume_has_run() {
+        ItemId item = itemIn(EU);
+        restartExecutor(LONG);
+        move(item, US);
+        succeed("pause", "--name", "incident");
+        succeed("pause", "--reason", "backup");
+        succeed("resume");
+        restartExecutor(SHORT);
+
+        int ageAtStart = pauseAge();
+        TestClient.await("the time for several sweeps", SOON, () -> pauseAge() > ageAtStart + 3);
+        assertTrue(hasCopy(EU, item));
+
+        succeed("resume", "--name", "incident");
+        TestClient.await("the deletion", SOON, () -> hasEnded(item));
+        assertFalse(hasCopy(EU, item));
+        assertEquals(0, pauseAge());
     }
 
     @Test
@@ -334,6 +356,14 @@ class LastCopyIT {
                 "a clean-up of " + item + " that is blocked because " + reason,
                 SOON,
                 () -> run("migrations", item.key()).out().contains(reason));
+    }
+
+    private int pauseAge() {
+        try {
+            return executor.gauge("pause_age_seconds");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private int blocked() {

@@ -49,6 +49,8 @@ final class Routes {
     private static final Parameter LIMIT = new Parameter(
             "limit", false, "How many of the latest moves, up to " + MAX_HISTORY + "; by default " + DEFAULT_HISTORY);
     private static final Parameter REGION = new Parameter("region", false, "The region; by default all regions");
+    private static final Parameter NAME =
+            new Parameter("name", false, "The name of a pause of all regions, which only a resume with this name ends");
     private static final Parameter REASON = new Parameter("reason", true, "Why you do this, for other operators");
     private static final Parameter BY = new Parameter(
             "by", false, "Your name. It is required without tokens, and ignored with them: the token names the user");
@@ -112,8 +114,12 @@ final class Routes {
                 onItem("release", "Ends the hold of an item", operations::release),
                 onItem("cancel", "Aborts the migration of an item unless it is committed", operations::cancel),
                 onItem("reverse", "Moves an item back to its former home", operations::reverse),
-                onRegion("pause", "Pauses the migrations of one region or of all", operations::pause),
-                onRegion("resume", "Ends a pause", operations::resume));
+                onPause(
+                        "pause",
+                        "Pauses the migrations of one region or of all",
+                        operations::pause,
+                        operations::pauseNamed),
+                onPause("resume", "Ends a pause", operations::resume, operations::resumeNamed));
     }
 
     private static <R extends Record> Route question(
@@ -134,13 +140,23 @@ final class Routes {
         ActionResult apply(@Nullable Region region, Author author);
     }
 
-    private static Route onRegion(String name, String summary, RegionAction action) {
-        return new Route(Kind.ACTION, name, summary, List.of(REGION, REASON, BY), ActionResult.class, false, call -> {
-            Region region = call.find(REGION).map(Region::new).orElse(null);
-            Author author = author(call);
-            String subject = region == null ? "all regions" : region.name();
-            return logged(name + " " + subject, author, () -> action.apply(region, author));
-        });
+    private static Route onPause(
+            String name, String summary, RegionAction action, BiFunction<String, Author, ActionResult> namedAction) {
+        return new Route(
+                Kind.ACTION, name, summary, List.of(REGION, NAME, REASON, BY), ActionResult.class, false, call -> {
+                    Region region = call.find(REGION).map(Region::new).orElse(null);
+                    String pause = call.find(NAME).orElse(null);
+                    Author author = author(call);
+                    if (pause != null) {
+                        if (region != null) {
+                            throw new IllegalArgumentException(
+                                    "a pause with a name applies to all regions; leave out 'region'");
+                        }
+                        return logged(name + " named " + pause, author, () -> namedAction.apply(pause, author));
+                    }
+                    String subject = region == null ? "all regions" : region.name();
+                    return logged(name + " " + subject, author, () -> action.apply(region, author));
+                });
     }
 
     private static Author author(Call call) {

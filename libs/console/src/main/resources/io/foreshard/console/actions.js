@@ -12,12 +12,12 @@ const EFFECTS = {
   cancel: 'The migration is aborted, and the item stays at its home. Hold the item as well if the planner must not try again.',
   reverse: 'The item moves back to its former home. Its writes pause briefly, as in any move.',
   pause: 'Migrations wait until they are resumed. Reads and writes continue.',
-  resume: 'Migrations that wait for this pause continue.',
+  resume: 'Migrations that wait for this pause continue, unless another pause remains.',
 };
 
-const subjectOf = ({customer, item, region}) => customer === undefined ? region ?? 'all regions' : visible(`${customer}:${item}`);
+const subjectOf = ({customer, item, region, name}) => customer === undefined ? name ?? region ?? 'all regions' : visible(`${customer}:${item}`);
 
-/** Returns nothing for a viewer. The target is a customer with an item, a region, or empty for all regions. */
+/** Returns nothing for a viewer. The target is a customer with an item, a region, the name of a pause, or empty for all regions. */
 export function actionButton(session, action, target, label = capitalized(action)) {
   return session.role === 'OPERATOR' && h('button', {
     type: 'button',
@@ -48,6 +48,8 @@ function confirm(session, action, target) {
     h('p', {class: 'soft'}, EFFECTS[action]),
     !session.user && field('Your name', {name: 'by', value: name, maxlength: 200}),
     field('Reason', {name: 'reason', maxlength: 1000, autofocus: Boolean(session.user || name)}),
+    action === 'pause' && target.region === undefined && field('Pause name (optional)',
+      {name: 'name', required: false, maxlength: 64, placeholder: 'Only a resume with this name ends the pause'}),
     h('p', {class: 'soft small'}, `The action is logged with ${session.user ? `the name ${session.user}` : 'your name'} and this reason.`),
     h('p', {class: 'callout failed', role: 'alert'}),
     h('div', {class: 'buttons'},
@@ -59,7 +61,7 @@ function confirm(session, action, target) {
 async function submit(event, action, target) {
   event.preventDefault();
   const form = event.target;
-  const fields = Object.fromEntries(new FormData(form));
+  const fields = Object.fromEntries([...new FormData(form)].filter(([, value]) => value !== ''));
   const button = form.querySelector('[type=submit]');
   button.disabled = true;
   if (fields.by) {

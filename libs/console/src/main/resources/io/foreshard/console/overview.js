@@ -99,8 +99,9 @@ function benefit(ledger) {
   ];
 }
 
+/** A named pause may end at any time, so an operator can add another beside it. */
 function pauseAll(session, status) {
-  const paused = status?.controls.some(control => control.kind === 'PAUSE_ALL');
+  const paused = status?.controls.some(control => control.kind === 'PAUSE_ALL' && !control.name);
   return status && (paused ? badge('All paused', 'warning') : actionButton(session, 'pause', {}, 'Pause all'));
 }
 

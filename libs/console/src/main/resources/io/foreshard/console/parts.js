@@ -84,17 +84,20 @@ export function pastMoves(session, moves) {
   ], [...moves].reverse(), move => move.id + move.outcome);
 }
 
-/** What operators have set, each with the button that ends it if the console can. */
+/** What operators have set, each with the button that ends it if the console can. Every pause is shown, and the rest as far as there is room. */
 export function controls(session, all) {
   const holdsLast = [...all].sort((a, b) => (a.kind === 'HOLD') - (b.kind === 'HOLD'));
+  const shown = holdsLast.filter((control, index) => index < MAX_CONTROLS || control.kind.startsWith('PAUSE'));
+  const key = control => `${control.kind} ${control.name ?? ''} ${control.subject}`;
   return [
-    h('ul', {class: 'rows'}, holdsLast.slice(0, MAX_CONTROLS).map(control => h('li', {'data-key': control.kind + control.subject},
+    all.filter(control => control.warning).map(control => h('p', {class: 'callout warning', 'data-key': key(control)}, visible(control.warning))),
+    h('ul', {class: 'rows', 'data-key': 'rows'}, shown.map(control => h('li', {'data-key': key(control)},
       h('span', {class: 'grow'}, prose(control.text)), endButton(session, control)))),
-    all.length > MAX_CONTROLS && h('p', {class: 'soft small note'}, h('code', {}, 'foreshard status'), ` lists all ${count(all.length)}.`),
+    all.length > shown.length && h('p', {class: 'soft small note'}, h('code', {}, 'foreshard status'), ` lists all ${count(all.length)}.`),
   ];
 }
 
-function endButton(session, {kind, subject}) {
+function endButton(session, {kind, subject, name}) {
   const colon = subject.indexOf(':');
   switch (kind) {
     case 'HOLD':
@@ -102,7 +105,7 @@ function endButton(session, {kind, subject}) {
     case 'PAUSE_REGION':
       return actionButton(session, 'resume', {region: subject});
     case 'PAUSE_ALL':
-      return actionButton(session, 'resume', {});
+      return actionButton(session, 'resume', name ? {name} : {});
     default:
       return null;
   }

@@ -242,6 +242,9 @@ class ConsoleServerTest {
             POST /api/v1/pause | {"by": "ana", "reason": "r", "region": ""} | 'region' is empty
             POST /api/v1/pause | {"by": "ana", "reason": "r", "region": null} | 'region' must be text
             POST /api/v1/pause | {"by": "ana", "reason": "r", "region": "mars"} | mars is not in the configuration
+            POST /api/v1/pause | {"by": "ana", "reason": "r", "name": "a/b"} | the name of a pause must have
+            POST /api/v1/resume | {"by": "ana", "reason": "r", "name": ""} | 'name' is empty
+            POST /api/v1/resume | {"by": "ana", "reason": "r", "name": "a", "region": "eu-west"} | leave out 'region'
             POST /api/v1/pause?region=eu-west | {"by": "ana", "reason": "r"} | not in the query
             POST /api/v1/pause | {"by": "ana", "by": "ben", "reason": "r"} | names each parameter once
             POST /api/v1/pause | `` | must be a JSON object

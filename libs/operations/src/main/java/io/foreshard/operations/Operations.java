@@ -4,6 +4,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.controls.ControlEntry;
 import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.PauseName;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.MigrationRecordWatch;
 import io.foreshard.core.ItemId;
@@ -16,6 +17,7 @@ import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.actions.MoveActions;
+import io.foreshard.operations.actions.PauseActions;
 import io.foreshard.operations.actions.Policy;
 import io.foreshard.operations.explain.CustomerSurvey;
 import io.foreshard.operations.explain.Explanation;
@@ -38,7 +40,6 @@ import io.foreshard.schemas.codec.SchemaUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -209,22 +210,27 @@ public final class Operations implements AutoCloseable {
                 "migrations are paused: " + region);
     }
 
-    /** @param region absent to end the pause of all regions; pauses of single regions and items then remain */
+    /** Pauses everything until {@link #resumeNamed} is called with the same name. */
+    public ActionResult pauseNamed(String name, Author author) {
+        PauseName valid = new PauseName(name);
+        return act(author, () -> new PauseActions(servers).pause(valid, author));
+    }
+
+    public ActionResult resumeNamed(String name, Author author) {
+        PauseName valid = new PauseName(name);
+        return act(author, () -> new PauseActions(servers).resume(valid));
+    }
+
+    /** @param region absent to end the pause of all regions that has no name; named pauses, and those of single regions and items, then remain */
     public ActionResult resume(@Nullable Region region, Author author) {
         if (region == null) {
             return act(author, () -> {
                 new ControlKeys(servers.etcd(), author.name()).resumeAll();
-                List<String> remaining = Controls.read(servers, Instant.now()).all().stream()
-                        .filter(control -> control.kind() == ControlEntry.Kind.PAUSE_REGION
-                                || control.kind() == ControlEntry.Kind.PAUSE_ITEM)
-                        .map(Control::subject)
-                        .toList();
-                return "this pause has ended: everything"
-                        + (remaining.isEmpty() ? "" : "; still paused: " + String.join(", ", remaining));
+                return new PauseActions(servers).describeResumptionOfAll();
             });
         }
         requireKnown(region);
-        return control(author, keys -> keys.resume(region), "this pause has ended: " + region);
+        return resumePart(author, keys -> keys.resume(region), region.name());
     }
 
     public ActionResult pauseItem(ItemId item, Author author) {
@@ -237,7 +243,14 @@ public final class Operations implements AutoCloseable {
     }
 
     public ActionResult resumeItem(ItemId item, Author author) {
-        return control(author, keys -> keys.resume(item), "this pause has ended: " + item);
+        return resumePart(author, keys -> keys.resume(item), item.toString());
+    }
+
+    private ActionResult resumePart(Author author, Consumer<ControlKeys> change, String subject) {
+        return act(author, () -> {
+            change.accept(new ControlKeys(servers.etcd(), author.name()));
+            return "this pause has ended: " + subject + new PauseActions(servers).remainingNamed();
+        });
     }
 
     private void requireKnown(Region region) {
@@ -254,15 +267,8 @@ public final class Operations implements AutoCloseable {
         return act(author, () -> {
             Optional<Control> earlier = Controls.read(servers, Instant.now()).find(kind, subject);
             change.accept(new ControlKeys(servers.etcd(), author.name()));
-            return result + earlier.map(Operations::describeReplaced).orElse("");
+            return result + earlier.map(Control::describeReplacement).orElse("");
         });
-    }
-
-    private static String describeReplaced(Control earlier) {
-        return "; this replaces the " + (earlier.kind() == ControlEntry.Kind.HOLD ? "hold" : "pause") + " by "
-                + Objects.requireNonNullElse(earlier.by(), "an operator")
-                + (earlier.since() == null ? "" : " of " + Words.time(earlier.since()))
-                + (earlier.reason().isEmpty() ? "" : " (" + earlier.reason() + ")");
     }
 
     private ActionResult control(Author author, Consumer<ControlKeys> change, String result) {

@@ -101,6 +101,7 @@ public final class Samples {
                 new ControlEntry(
                         kind,
                         subject,
+                        Optional.empty(),
                         "audit",
                         Optional.of("ann"),
                         Optional.of(NOW.minusSeconds(600)),

@@ -26,6 +26,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Map;
@@ -116,19 +117,22 @@ public final class ExecutorMetrics {
                 () -> runner.longestInState().toMillis() / 1e3);
     }
 
-    /** Shows how many pauses, holds and drains operators have set. */
-    public void watch(Supplier<OperatorControls> controls) {
+    /** Shows how many pauses, holds and drains operators have set, and the age of the oldest pause. */
+    public void watch(Supplier<OperatorControls> controls, InstantSource clock) {
         Map<String, ToIntFunction<OperatorControls>> counts = Map.of(
                 "pause",
-                now -> (now.allPaused() ? 1 : 0)
-                        + now.regions().size()
-                        + now.items().size(),
+                now -> now.pauses().size(),
                 "hold",
                 now -> now.held().size(),
                 "drain",
                 now -> now.draining().size());
         String text = "Pauses, holds and drains that operators have set";
         counts.forEach((kind, count) -> gauge("controls", text, () -> count.applyAsInt(controls.get()), "kind", kind));
+        PauseAge age = new PauseAge(clock);
+        gauge(
+                "pause.age.seconds",
+                "How long the oldest pause of an operator has lasted; 0 without one",
+                () -> age.ofOldest(controls.get().pauses()).toSeconds());
     }
 
     /** Shows what holds migrations back: how often each limit did, and the copies per second that go into each partition, +Inf if none are held back. */

@@ -8,6 +8,7 @@ import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.ledger.Benefit;
 import io.foreshard.operations.status.Health;
 import io.foreshard.operations.status.Status;
+import io.foreshard.runtime.VisibleText;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -56,6 +57,11 @@ public final class StatusCommand extends DeploymentCommand {
 
     private void print(Status status) {
         out().println(status.summary());
+        for (Control control : status.controls()) {
+            if (control.warning() != null) {
+                out().println(VisibleText.of("Warning: " + control.warning()));
+            }
+        }
         out().println();
         TextTable table = new TextTable("STATE", "PART", "FINDING");
         for (Status.Part part : status.parts()) {

@@ -4,6 +4,7 @@ import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
+import io.foreshard.controlplane.controls.PauseName;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.operations.Operations;
@@ -61,6 +62,10 @@ public final class ControlCommands {
         @Override
         String run(Operations operations) {
             Author by = author.author();
+            PauseName name = scope.name(this::wrongUse);
+            if (name != null) {
+                return operations.pauseNamed(name.text(), by).text() + "; end it with: foreshard resume --name " + name;
+            }
             return scope.apply(
                             region -> operations.pause(region, by),
                             item -> operations.pauseItem(deployment.item(item), by))
@@ -68,7 +73,9 @@ public final class ControlCommands {
         }
     }
 
-    @Command(name = "resume", description = "Ends a pause; takes the same options.")
+    @Command(
+            name = "resume",
+            description = "Ends a pause; takes the same options. A pause with a name ends only by that name.")
     public static final class Resume extends ActionCommand {
 
         @Mixin
@@ -77,6 +84,10 @@ public final class ControlCommands {
         @Override
         String run(Operations operations) {
             Author by = AuthorOptions.loginUser();
+            PauseName name = scope.name(this::wrongUse);
+            if (name != null) {
+                return operations.resumeNamed(name.text(), by).text();
+            }
             return scope.apply(
                             region -> operations.resume(region, by),
                             item -> operations.resumeItem(deployment.item(item), by))
@@ -138,6 +149,10 @@ public final class ControlCommands {
             if (set.allPaused()) {
                 out().println("pause\teverything");
             }
+            set.pauses()
+                    .forEach(pause -> pause.name()
+                            .ifPresent(its -> out().println("pause\tname " + VisibleText.of(its) + "\t"
+                                    + VisibleText.of(pause.reason()))));
             new TreeMap<>(set.regions())
                     .forEach((region, why) -> out().println("pause\tregion " + region + "\t" + why));
             new TreeMap<>(set.items())
@@ -163,6 +178,28 @@ public final class ControlCommands {
 
         @Option(names = "--item", paramLabel = "CUSTOMER:ITEM", description = "Only this item")
         private String item = "";
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "A pause of everything that only a resume with this name ends")
+        private @Nullable String name;
+
+        /** Returns null if none was given. An empty name, as from an unset variable, is refused, since it would end the pause of somebody else. */
+        @Nullable
+        PauseName name(Function<String, RuntimeException> wrongUse) {
+            if (name == null) {
+                return null;
+            }
+            if (!region.isEmpty() || !item.isEmpty()) {
+                throw wrongUse.apply("a pause with --name applies to everything; leave out --region and --item");
+            }
+            try {
+                return new PauseName(name);
+            } catch (IllegalArgumentException e) {
+                throw wrongUse.apply("--name: " + e.getMessage());
+            }
+        }
 
         /** @param ofRegion gets null for everything */
         String apply(Function<@Nullable Region, ActionResult> ofRegion, Function<String, ActionResult> ofItem) {

@@ -146,10 +146,16 @@ class ConsoleIT {
         Page page = chromium.open(address);
         act(page, "Pause eu-west", "new disks");
         assertThat(page.locator(".node.paused .name")).hasText("eu-west (paused)");
+        button(page, "Pause all regions").click();
+        page.getByLabel("Pause name").fill("backup");
+        page.getByLabel("Reason").fill("by hand");
+        page.locator("dialog [type=submit]").click();
+        assertThat(card(page, "Pauses, holds and drains")).containsText("under the name backup");
         act(page, "Pause all regions", "an incident");
-        assertThat(card(page, "Pauses, holds and drains").locator("li")).hasCount(2);
+        assertThat(card(page, "Pauses, holds and drains").locator("li")).hasCount(3);
         Chromium.assertUsable(page, "overview");
         act(page, "Resume all regions", "it is over");
+        act(page, "Resume backup", "it is complete");
         act(page, "Resume eu-west", "the disks are in");
         assertThat(card(page, "Pauses, holds and drains")).hasCount(0);
     }

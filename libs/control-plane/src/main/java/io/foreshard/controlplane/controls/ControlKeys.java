@@ -20,9 +20,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -42,26 +42,33 @@ public final class ControlKeys {
     public static final List<String> LIMITS = List.of(MAX_MIGRATIONS, MAX_FROZEN, COPY_BYTES_PER_SECOND);
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlKeys.class);
-    private static final String PAUSE_ALL = "pause/all";
-    private static final String PAUSE_REGION = "pause/region/";
-    private static final String PAUSE_ITEM = "pause/item/";
     private static final String HOLD = "hold/";
     private static final String CANCEL = "cancel/";
     private static final String DRAIN = "drain/";
     public static final String EVACUATE = "evacuate/";
     private static final String LIMIT = "limit/";
     private static final Map<String, ControlEntry.Kind> KINDS = Map.of(
-            PAUSE_ALL, ControlEntry.Kind.PAUSE_ALL,
-            PAUSE_REGION, ControlEntry.Kind.PAUSE_REGION,
-            PAUSE_ITEM, ControlEntry.Kind.PAUSE_ITEM,
-            HOLD, ControlEntry.Kind.HOLD,
-            DRAIN, ControlEntry.Kind.DRAIN,
-            EVACUATE, ControlEntry.Kind.EVACUATION,
-            LIMIT, ControlEntry.Kind.LIMIT);
+            PauseKeys.ALL,
+            ControlEntry.Kind.PAUSE_ALL,
+            PauseKeys.NAMED,
+            ControlEntry.Kind.PAUSE_ALL,
+            PauseKeys.REGION,
+            ControlEntry.Kind.PAUSE_REGION,
+            PauseKeys.ITEM,
+            ControlEntry.Kind.PAUSE_ITEM,
+            HOLD,
+            ControlEntry.Kind.HOLD,
+            DRAIN,
+            ControlEntry.Kind.DRAIN,
+            EVACUATE,
+            ControlEntry.Kind.EVACUATION,
+            LIMIT,
+            ControlEntry.Kind.LIMIT);
 
     private final EtcdClient client;
     private final String author;
     private final String prefix;
+    private final PauseKeys pauses;
 
     public ControlKeys(EtcdClient client) {
         this(client, "");
@@ -72,18 +79,28 @@ public final class ControlKeys {
         this.client = client;
         this.author = author;
         this.prefix = client.keys().controls();
+        this.pauses = new PauseKeys(client);
     }
 
     public void pauseAll(String reason) {
-        put(PAUSE_ALL, signed(Json.object().put("reason", reason)));
+        put(PauseKeys.ALL, signed(Json.object().put("reason", reason)));
+    }
+
+    /**
+     * Pauses everything under a name, and returns whether it has, which it does not if too many names are in force.
+     *
+     * @param regions all of the deployment, for the sake of earlier releases
+     */
+    public boolean pause(PauseName name, String reason, List<Region> regions) {
+        return pauses.begin(name, withSignature(Json.object().put("reason", reason)), regions);
     }
 
     public void pause(Region region, String reason) {
-        put(PAUSE_REGION + region, signed(Json.object().put("reason", reason)));
+        put(PauseKeys.REGION + region, signed(Json.object().put("reason", reason)));
     }
 
     public void pause(ItemId item, String reason) {
-        put(PAUSE_ITEM + item.key(), signed(Json.object().put("reason", reason)));
+        put(PauseKeys.ITEM + item.key(), signed(Json.object().put("reason", reason)));
     }
 
     /** Lets an item be copied and followed, but not cut over. */
@@ -134,16 +151,22 @@ public final class ControlKeys {
                 Ops.delete(prefix + EVACUATE + partition));
     }
 
+    /** Ends the pause of everything that has no name. */
     public void resumeAll() {
-        delete(PAUSE_ALL);
+        pauses.endUnnamed(PauseKeys.ALL);
+    }
+
+    /** Returns whether there was such a pause. */
+    public boolean resume(PauseName name) {
+        return pauses.end(name);
     }
 
     public void resume(Region region) {
-        delete(PAUSE_REGION + region);
+        pauses.endUnnamed(PauseKeys.REGION + region);
     }
 
     public void resume(ItemId item) {
-        delete(PAUSE_ITEM + item.key());
+        delete(PauseKeys.ITEM + item.key());
     }
 
     /** @param name one of {@link #LIMITS} */
@@ -161,31 +184,42 @@ public final class ControlKeys {
 
     /** What is set now. */
     public OperatorControls read() {
+        return controls(list(), false);
+    }
+
+    private Map<String, KeyValue> list() {
         Map<String, KeyValue> values = new HashMap<>();
         for (KeyValue stored : client.list(prefix)) {
             values.put(Keys.text(stored.getKey()).substring(prefix.length()), stored);
         }
-        return controls(values, false);
+        return values;
     }
 
-    /** Returns the pauses, holds, drains and limits, ordered by kind and subject. */
+    /** Returns the pauses, holds, drains and limits, ordered by kind, subject and name. */
     public List<ControlEntry> entries() {
+        return entries(PauseKeys.withoutStandIns(list()), kind -> true);
+    }
+
+    private static List<ControlEntry> entries(Map<String, KeyValue> values, Predicate<ControlEntry.Kind> isWanted) {
         List<ControlEntry> entries = new ArrayList<>();
-        for (KeyValue stored : client.list(prefix)) {
-            String name = Keys.text(stored.getKey()).substring(prefix.length());
-            KINDS.forEach((start, kind) -> {
-                if (name.startsWith(start)) {
-                    entries.add(entry(kind, name.substring(start.length()), stored));
-                }
-            });
-        }
+        values.forEach((key, stored) -> KINDS.forEach((start, kind) -> {
+            if (key.startsWith(start) && isWanted.test(kind)) {
+                String rest = key.substring(start.length());
+                entries.add(
+                        start.equals(PauseKeys.NAMED)
+                                ? ControlEntry.read(kind, "", Optional.of(rest), stored)
+                                : ControlEntry.read(kind, rest, Optional.empty(), stored));
+            }
+        }));
         // An evacuation has both keys, and counts only as long as its drain does.
         Set<String> drained = subjects(entries, ControlEntry.Kind.DRAIN);
         Set<String> evacuated = subjects(entries, ControlEntry.Kind.EVACUATION);
         return entries.stream()
                 .filter(entry -> entry.kind() != ControlEntry.Kind.DRAIN || !evacuated.contains(entry.subject()))
                 .filter(entry -> entry.kind() != ControlEntry.Kind.EVACUATION || drained.contains(entry.subject()))
-                .sorted(Comparator.comparing(ControlEntry::kind).thenComparing(ControlEntry::subject))
+                .sorted(Comparator.comparing(ControlEntry::kind)
+                        .thenComparing(ControlEntry::subject)
+                        .thenComparing(entry -> entry.name().orElse("")))
                 .toList();
     }
 
@@ -194,22 +228,6 @@ public final class ControlKeys {
                 .filter(entry -> entry.kind() == kind)
                 .map(ControlEntry::subject)
                 .collect(Collectors.toSet());
-    }
-
-    private static ControlEntry entry(ControlEntry.Kind kind, String subject, KeyValue stored) {
-        try {
-            return Json.read(
-                    stored,
-                    node -> new ControlEntry(
-                            kind,
-                            subject,
-                            Json.optionalText(node, "reason").orElse(""),
-                            Json.optionalText(node, "by"),
-                            Json.optionalInstant(node, "since"),
-                            node.has("value") ? OptionalLong.of(Json.number(node, "value")) : OptionalLong.empty()));
-        } catch (ControlPlaneException e) {
-            return new ControlEntry(kind, subject, "unknown", Optional.empty(), Optional.empty(), OptionalLong.empty());
-        }
     }
 
     /** Follows what is set. The listener gets each new state and must not block. */
@@ -221,7 +239,8 @@ public final class ControlKeys {
                 snapshot -> listener.accept(controls(snapshot.values(), snapshot.inDoubt())));
     }
 
-    private static OperatorControls controls(Map<String, KeyValue> values, boolean inDoubt) {
+    private static OperatorControls controls(Map<String, KeyValue> all, boolean inDoubt) {
+        Map<String, KeyValue> values = PauseKeys.withoutStandIns(all);
         Map<Region, String> regions = new HashMap<>();
         Map<ItemId, String> items = new HashMap<>();
         Map<ItemId, String> held = new HashMap<>();
@@ -231,10 +250,10 @@ public final class ControlKeys {
         Map<String, Long> limits = new HashMap<>();
         values.forEach((name, stored) -> {
             try {
-                if (name.startsWith(PAUSE_REGION)) {
-                    regions.put(new Region(name.substring(PAUSE_REGION.length())), reason(stored));
-                } else if (name.startsWith(PAUSE_ITEM)) {
-                    items.put(ItemId.parse(name.substring(PAUSE_ITEM.length())), reason(stored));
+                if (name.startsWith(PauseKeys.REGION)) {
+                    regions.put(new Region(name.substring(PauseKeys.REGION.length())), reason(stored));
+                } else if (name.startsWith(PauseKeys.ITEM)) {
+                    items.put(ItemId.parse(name.substring(PauseKeys.ITEM.length())), reason(stored));
                 } else if (name.startsWith(HOLD)) {
                     held.put(ItemId.parse(name.substring(HOLD.length())), reason(stored));
                 } else if (name.startsWith(CANCEL)) {
@@ -251,8 +270,10 @@ public final class ControlKeys {
             }
         });
         evacuating.retainAll(draining); // the command line of an earlier release ends the drain only
+        List<ControlEntry> pauses = entries(values, ControlEntry.Kind::isPause);
+        boolean allPaused = pauses.stream().anyMatch(pause -> pause.kind() == ControlEntry.Kind.PAUSE_ALL);
         return new OperatorControls(
-                values.containsKey(PAUSE_ALL), regions, items, held, cancelled, draining, evacuating, limits, inDoubt);
+                allPaused, regions, items, held, cancelled, draining, evacuating, limits, inDoubt, pauses);
     }
 
     private static Cancellation cancellation(KeyValue stored) {
@@ -275,10 +296,14 @@ public final class ControlKeys {
     }
 
     private ByteSequence signed(ObjectNode value) {
+        return Json.bytes(withSignature(value));
+    }
+
+    private ObjectNode withSignature(ObjectNode value) {
         if (!author.isEmpty()) {
             value.put("by", author);
         }
-        return Json.bytes(value.put("since", System.currentTimeMillis()));
+        return value.put("since", System.currentTimeMillis());
     }
 
     private void put(String name, ByteSequence value) {
@@ -287,7 +312,7 @@ public final class ControlKeys {
 
     /** The keys of what is set for the items of one customer. */
     public List<String> keysOf(String customerId) {
-        return Stream.of(PAUSE_ITEM, HOLD, CANCEL)
+        return Stream.of(PauseKeys.ITEM, HOLD, CANCEL)
                 .flatMap(kind -> client.list(prefix + kind + customerId + ":").stream())
                 .map(stored -> Keys.text(stored.getKey()))
                 .toList();

@@ -3,6 +3,7 @@ package io.foreshard.controlplane.controls;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,6 +12,7 @@ import java.util.Set;
 /**
  * What the operators have set: pauses, holds, cancellations and live limits. Immutable.
  *
+ * @param allPaused whether any pause of everything is in force, with or without a name
  * @param regions paused regions, with the reason given
  * @param items paused items, with the reason given
  * @param held items that may be copied but must not freeze until an operator lets them, with the reason given
@@ -19,6 +21,7 @@ import java.util.Set;
  * @param evacuating those of them that executors are to empty
  * @param limits by name; {@link ControlKeys} lists the names in use
  * @param inDoubt whether changes may have been missed: treat pauses as they stand
+ * @param pauses every pause, with its name and its start
  */
 public record OperatorControls(
         boolean allPaused,
@@ -29,7 +32,8 @@ public record OperatorControls(
         Set<PartitionId> draining,
         Set<PartitionId> evacuating,
         Map<String, Long> limits,
-        boolean inDoubt) {
+        boolean inDoubt,
+        List<ControlEntry> pauses) {
 
     /** Nothing is paused, no limit is set. */
     public static final OperatorControls NONE =
@@ -56,6 +60,21 @@ public record OperatorControls(
         draining = Set.copyOf(draining);
         evacuating = Set.copyOf(evacuating);
         limits = Map.copyOf(limits);
+        pauses = List.copyOf(pauses);
+    }
+
+    /** For decisions, which need neither the names nor the starts of pauses. */
+    public OperatorControls(
+            boolean allPaused,
+            Map<Region, String> regions,
+            Map<ItemId, String> items,
+            Map<ItemId, String> held,
+            Map<ItemId, Cancellation> cancelled,
+            Set<PartitionId> draining,
+            Set<PartitionId> evacuating,
+            Map<String, Long> limits,
+            boolean inDoubt) {
+        this(allPaused, regions, items, held, cancelled, draining, evacuating, limits, inDoubt, List.of());
     }
 
     /** Whether no migration of this item between these regions may begin or freeze. */

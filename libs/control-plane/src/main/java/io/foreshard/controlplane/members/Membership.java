@@ -70,6 +70,14 @@ public final class Membership implements AutoCloseable {
                 .allMatch(member -> Json.read(member, Membership::levelOf) >= needed.number());
     }
 
+    /** Returns the ids of the executors that delete old copies although moves are paused: those before release 0.4, the first to declare a level. */
+    public static List<String> listDeletingDuringPauses(EtcdClient client) {
+        return client.list(client.keys().members()).stream()
+                .filter(member -> !Json.read(member, node -> node.has(LEVEL)))
+                .map(member -> decode(member).id())
+                .toList();
+    }
+
     /** Returns a number, because a later release may declare a level that this one has no name for. */
     private static long levelOf(JsonNode member) {
         if (member.has(LEVEL)) {

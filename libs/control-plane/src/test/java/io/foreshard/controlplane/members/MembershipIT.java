@@ -1,5 +1,6 @@
 package io.foreshard.controlplane.members;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,6 +44,14 @@ class MembershipIT {
 
         put(released("0.2").put("protocolLevel", "unreadable"));
         assertThrows(ControlPlaneException.class, () -> Membership.allSupport(client, ProtocolLevel.ITEM_MOVES));
+    }
+
+    @Test
+    void executors_before_release_0_4_are_known_to_delete_during_a_pause() {
+        put(Membership.encode(new Membership.Member("present", "here", 1)));
+        put(released("0.4").put("movesCustomers", true).put("protocolLevel", 2));
+        put(released("0.3").put("movesCustomers", true));
+        assertEquals(List.of("0.3"), Membership.listDeletingDuringPauses(client));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.core.ItemId;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +14,9 @@ import java.util.Optional;
 /** The pauses, holds, drains and limits that are in force, in words. Immutable. */
 public record Controls(List<Control> all) {
 
+    /** A pause that has lasted longer has most likely been forgotten, or left behind by a script. */
+    private static final Duration MAX_PAUSE_AGE = Duration.ofHours(6);
+
     public static Controls read(Servers servers, Instant now) {
         return new Controls(new ControlKeys(servers.etcd())
                 .entries().stream().map(entry -> describe(entry, now)).toList());
@@ -20,7 +24,9 @@ public record Controls(List<Control> all) {
 
     public static Control describe(ControlEntry entry, Instant now) {
         String what = switch (entry.kind()) {
-            case PAUSE_ALL -> "All moves are paused";
+            case PAUSE_ALL ->
+                "All moves are paused"
+                        + entry.name().map(name -> " under the name " + name).orElse("");
             case PAUSE_REGION -> "Moves from and to " + entry.subject() + " are paused";
             case PAUSE_ITEM -> "Moves of " + entry.subject() + " are paused";
             case HOLD -> entry.subject() + " is held";
@@ -36,19 +42,44 @@ public record Controls(List<Control> all) {
         return new Control(
                 entry.kind(),
                 entry.subject(),
+                entry.name().orElse(null),
                 entry.by().orElse(null),
                 entry.since().orElse(null),
                 entry.reason(),
-                Words.sentence(text));
+                Words.sentence(text),
+                warning(entry, now).orElse(null));
+    }
+
+    /** Releases 0.1 and 0.2 stored no time, so a pause of theirs may be of any age. */
+    private static Optional<String> warning(ControlEntry entry, Instant now) {
+        Optional<Duration> age = entry.since().map(since -> Duration.between(since, now));
+        if (!entry.kind().isPause()
+                || age.filter(known -> known.compareTo(MAX_PAUSE_AGE) <= 0).isPresent()) {
+            return Optional.empty();
+        }
+        String which = entry.name()
+                .map(name -> "named " + name)
+                .orElse("of " + (entry.subject().isEmpty() ? "everything" : entry.subject()));
+        String option = switch (entry.kind()) {
+            case PAUSE_REGION -> " --region " + entry.subject();
+            case PAUSE_ITEM -> " --item " + entry.subject();
+            default -> entry.name().map(name -> " --name " + name).orElse("");
+        };
+        return Optional.of("The pause " + which
+                + age.map(known -> " has lasted " + Words.duration(known)).orElse(" is of unknown age")
+                + ". If it was forgotten, end it with: foreshard resume" + option);
     }
 
     public boolean has(ControlEntry.Kind kind, String subject) {
-        return find(kind, subject).isPresent();
+        return all.stream()
+                .anyMatch(control -> control.kind() == kind && control.subject().equals(subject));
     }
 
+    /** Returns the one without a name, which another of this kind and subject would replace. */
     public Optional<Control> find(ControlEntry.Kind kind, String subject) {
         return all.stream()
-                .filter(control -> control.kind() == kind && control.subject().equals(subject))
+                .filter(control ->
+                        control.kind() == kind && control.subject().equals(subject) && control.name() == null)
                 .findFirst();
     }
 

@@ -1,0 +1,164 @@
+package io.foreshard.controlplane.controls;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcd.jetcd.ByteSequence;
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Fixtures;
+import io.foreshard.controlplane.client.Json;
+import io.foreshard.controlplane.client.Keys;
+import io.foreshard.controlplane.client.Ops;
+import io.foreshard.core.Region;
+import io.foreshard.servers.EtcdServer;
+import io.foreshard.servers.TemporaryFolder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Named pauses beside the processes of releases 0.1 to 0.4, which put, delete and obey single keys. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PauseKeysIT {
+
+    private static final Region EU = new Region("eu");
+    private static final List<Region> REGIONS = List.of(EU, new Region("us"));
+    private static final PauseName BACKUP = new PauseName("backup");
+    private static final PauseName INCIDENT = new PauseName("incident");
+
+    private final TemporaryFolder folder = TemporaryFolder.create("pause-keys-it");
+    private final EtcdServer etcd = EtcdServer.start(folder.resolve("etcd"));
+    private final EtcdClient client = EtcdClient.connect(Fixtures.options(etcd, "/foreshard"));
+    private final ControlKeys keys = new ControlKeys(client, "ana");
+
+    @BeforeEach
+    void clear() {
+        stored().forEach(this::delete);
+    }
+
+    @AfterAll
+    void stop() {
+        client.close();
+        etcd.close();
+        folder.close();
+    }
+
+    @Test
+    void movesContinueOnlyWhenNoPauseIsLeftAndNoKeyStays() {
+        keys.pause(BACKUP, "", REGIONS);
+        keys.pause(INCIDENT, "", REGIONS);
+        keys.pauseAll("disks");
+        assertEquals(List.of("PAUSE_ALL", "PAUSE_ALL backup", "PAUSE_ALL incident"), listed());
+        assertEquals(Map.of(), keys.read().regions());
+
+        assertTrue(keys.resume(BACKUP));
+        assertFalse(keys.resume(BACKUP));
+        keys.resumeAll();
+        keys.resume(EU);
+        assertEquals(List.of("PAUSE_ALL incident"), listed());
+        assertTrue(keys.read().allPaused());
+        assertTrue(stored().containsAll(List.of("pause/all", "pause/region/eu", "pause/region/us")));
+
+        keys.resume(INCIDENT);
+        assertFalse(keys.read().allPaused());
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void thePausesOfEarlierReleasesOutlastANamedOneWhicheverCameFirst() {
+        put("pause/all", Json.of("reason", "before"));
+        keys.pause(BACKUP, "", REGIONS);
+        put("pause/region/eu", Json.of("reason", "meanwhile"));
+        keys.resume(BACKUP);
+
+        assertEquals(List.of("pause/all", "pause/region/eu"), stored());
+        assertTrue(keys.read().allPaused());
+        assertEquals(Map.of(EU, "meanwhile"), keys.read().regions());
+    }
+
+    @Test
+    void aPlainResumeOfAnEarlierReleaseLetsNoExecutorContinue() {
+        keys.pause(INCIDENT, "", REGIONS);
+        put("pause/all", Json.of("reason", "backup"));
+        delete("pause/all");
+
+        assertTrue(keys.read().allPaused());
+        assertTrue(stored().containsAll(List.of("pause/region/eu", "pause/region/us")));
+        keys.resume(INCIDENT);
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void whatCannotBeReadOrHasLostItsNameStillHoldsAndCanBeEnded() {
+        put("pause/named/backup", Keys.bytes("damaged"));
+        assertTrue(keys.read().allPaused());
+        assertTrue(keys.resume(BACKUP));
+
+        keys.pause(BACKUP, "", REGIONS);
+        delete("pause/named/backup");
+        assertTrue(keys.read().allPaused());
+        keys.resumeAll();
+        assertFalse(keys.read().allPaused());
+    }
+
+    @Test
+    void aPauseThatIsRepeatedKeepsItsAge() {
+        put("pause/named/backup", Json.of("since", 1_000));
+        keys.pause(BACKUP, "again", REGIONS);
+
+        ControlEntry pause = keys.read().pauses().get(0);
+        assertEquals("again", pause.reason());
+        assertEquals(Optional.of(Instant.ofEpochMilli(1_000)), pause.since());
+    }
+
+    @Test
+    void theNumberOfNamesIsBounded() {
+        for (int i = 0; i < PauseName.MAX_IN_FORCE; i++) {
+            assertTrue(keys.pause(new PauseName("p" + i), "", REGIONS));
+        }
+        assertFalse(keys.pause(BACKUP, "", REGIONS));
+        assertTrue(keys.pause(new PauseName("p0"), "", REGIONS));
+        assertEquals(PauseName.MAX_IN_FORCE, listed().size());
+    }
+
+    @Test
+    void aPauseThatBeginsWhileTheLastOneEndsKeepsItsStandIns() {
+        for (int round = 0; round < 20; round++) {
+            keys.pause(BACKUP, "", REGIONS);
+            CompletableFuture<Boolean> end = CompletableFuture.supplyAsync(() -> keys.resume(BACKUP));
+            keys.pause(INCIDENT, "", REGIONS);
+            assertTrue(end.join());
+            assertTrue(stored().contains("pause/all"), "round " + round);
+            keys.resume(INCIDENT);
+            assertEquals(List.of(), stored());
+        }
+    }
+
+    private List<String> listed() {
+        return keys.entries().stream()
+                .map(entry ->
+                        entry.kind() + entry.name().map(name -> " " + name).orElse(""))
+                .toList();
+    }
+
+    private List<String> stored() {
+        String prefix = client.keys().controls();
+        return client.list(prefix).stream()
+                .map(entry -> Keys.text(entry.getKey()).substring(prefix.length()))
+                .toList();
+    }
+
+    private void put(String key, ByteSequence value) {
+        client.change("set " + key, List.of(), Ops.put(client.keys().controls() + key, value));
+    }
+
+    private void delete(String key) {
+        client.change("delete " + key, List.of(), Ops.delete(client.keys().controls() + key));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.actions;
+
+import org.jspecify.annotations.NullMarked;
