@@ -1,7 +1,6 @@
 package io.foreshard.runtime;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,17 +13,16 @@ final class Rounds {
     /** A campaign is a transaction in etcd, which a task with a short interval must not cause in every round. */
     private static final Duration CAMPAIGN_EVERY = Duration.ofSeconds(1);
 
-    /** Some rounds last for a whole term. One that has run for this long, which exceeds the timeouts of its calls, has overcome the failure before it. */
+    /** Some rounds last for a whole term. One that still makes progress after this time, which exceeds the timeouts of its calls, has overcome the failure before it. */
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(1);
 
     private final Task task;
     private final Ticker ticker;
     private final Predicate<RuntimeException> isOutage;
     private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
-    private final AtomicLong failures = new AtomicLong();
+    private final TaskProgress progress;
     private volatile TaskState state = TaskState.WAITING;
-    private volatile boolean working;
-    private volatile long workingSinceNanos;
+
     private long failuresInARow;
     private long campaignDueNanos;
 
@@ -35,15 +33,20 @@ final class Rounds {
         this.task = task;
         this.ticker = ticker;
         this.isOutage = isOutage;
+        this.progress = new TaskProgress(ticker, RECOVERED_AFTER);
         this.campaignDueNanos = ticker.nanos();
     }
 
     TaskState state() {
-        return hasWorkedForLong() ? TaskState.RUNNING : state;
+        return progress.stateOr(state);
+    }
+
+    TaskProgress progress() {
+        return progress;
     }
 
     long failures() {
-        return failures.get();
+        return progress.failures();
     }
 
     String consequence() {
@@ -53,8 +56,9 @@ final class Rounds {
     /** Takes one round, and returns the pause before the next. */
     Duration next() throws InterruptedException {
         try {
-            state = attempt();
-            recover();
+            CurrentTask.run(progress, () -> state = attempt());
+            progress.returned();
+            recoverUnlessFailing();
             return task.interval;
         } catch (RuntimeException e) {
             if (Thread.interrupted()) {
@@ -62,8 +66,6 @@ final class Rounds {
             }
             fail(e);
             return task.backoff.after(failuresInARow);
-        } finally {
-            working = false;
         }
     }
 
@@ -81,9 +83,7 @@ final class Rounds {
             task.otherwise.run();
             return TaskState.STANDBY;
         }
-        state = failuresInARow > 0 ? TaskState.FAILING : TaskState.RUNNING;
-        workingSinceNanos = ticker.nanos();
-        working = true;
+        state = TaskState.RUNNING;
         task.round.run();
         return TaskState.RUNNING;
     }
@@ -99,11 +99,10 @@ final class Rounds {
         return mayLead && election.term().isPresent();
     }
 
-    private boolean hasWorkedForLong() {
-        return working && ticker.nanos() - workingSinceNanos >= RECOVERED_AFTER.toNanos();
-    }
-
-    private void recover() {
+    private void recoverUnlessFailing() {
+        if (progress.isFailing()) {
+            return;
+        }
         failuresInARow = 0;
         if (outages.recovered() && state == TaskState.RUNNING) {
             LOG.info("task {} works again", task.name);
@@ -111,12 +110,9 @@ final class Rounds {
     }
 
     private void fail(RuntimeException failure) {
-        state = TaskState.FAILING;
-        if (hasWorkedForLong()) {
-            recover();
-        }
+        recoverUnlessFailing();
         failuresInARow++;
-        failures.incrementAndGet();
+        progress.failed();
         if (isOutage.test(failure)) {
             outages.warn("task {}: {}: {}", task.name, task.consequence, failure.getMessage());
         } else {

@@ -10,6 +10,7 @@ public final class RunningTask {
 
     private final Thread thread;
     private final @Nullable Rounds rounds;
+    private final TaskProgress progress;
     private final @Nullable Runnable stopSignal;
     private final Semaphore woken = new Semaphore(0);
     private volatile boolean stopped;
@@ -18,6 +19,7 @@ public final class RunningTask {
     /** Repeats rounds. */
     RunningTask(String name, Rounds rounds, Duration delay) {
         this.rounds = rounds;
+        this.progress = rounds.progress();
         this.stopSignal = null;
         this.thread = DaemonThreads.of(name, () -> run(() -> repeat(rounds, delay), false));
     }
@@ -28,10 +30,11 @@ public final class RunningTask {
      * @param stopSignal ends the work; without one, the thread is interrupted
      * @param mayEnd whether the work is expected to end without being stopped
      */
-    RunningTask(String name, Task.Round work, @Nullable Runnable stopSignal, boolean mayEnd) {
+    RunningTask(String name, Task.Round work, @Nullable Runnable stopSignal, boolean mayEnd, Ticker ticker) {
         this.rounds = null;
+        this.progress = new TaskProgress(ticker, Duration.ZERO);
         this.stopSignal = stopSignal;
-        this.thread = DaemonThreads.of(name, () -> run(work, mayEnd));
+        this.thread = DaemonThreads.of(name, () -> run(() -> CurrentTask.run(progress, work), mayEnd));
     }
 
     void start() {
@@ -49,15 +52,25 @@ public final class RunningTask {
         if (stopped) {
             return TaskState.STOPPED;
         }
-        return rounds == null ? TaskState.RUNNING : rounds.state();
+        return rounds == null ? progress.stateOr(TaskState.RUNNING) : rounds.state();
+    }
+
+    /** Returns whether it was stopped, has completed or is dead. A task that is failing or hanging has not ended. */
+    public boolean hasEnded() {
+        return dead || stopped;
+    }
+
+    /** A task that was stopped or has completed owes no progress. */
+    Duration sinceProgress() {
+        return stopped ? Duration.ZERO : progress.sinceProgress();
     }
 
     long failures() {
-        return rounds == null ? 0 : rounds.failures();
+        return progress.failures();
     }
 
     String consequence() {
-        return rounds == null ? "" : rounds.consequence();
+        return rounds == null ? Task.DEFAULT_CONSEQUENCE : rounds.consequence();
     }
 
     /** Begins the next round without waiting for the interval. It does not shorten the pause after a failure. */

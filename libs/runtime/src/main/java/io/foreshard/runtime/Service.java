@@ -53,6 +53,7 @@ public interface Service extends AutoCloseable {
         try (Service service = start.start()) {
             delayMillis.set(service.drainDelay().toMillis());
             stop.await();
+            UncaughtErrors.processStops();
             service.drain();
             return STOPPED;
         } catch (IllegalArgumentException e) {

@@ -40,19 +40,19 @@ public final class Supervisor {
         return launch(new RunningTask(task.name, rounds, task.delay), task.election == null ? Duration.ZERO : PATIENCE);
     }
 
-    /** Runs a loop that handles outages itself, such as that of a Kafka consumer. It must not end until it is interrupted. */
+    /** Runs a loop that handles outages itself, such as that of a Kafka consumer. It reports to {@link CurrentTask}, and must not end until it is interrupted. */
     public RunningTask startLoop(String name, Runnable loop) {
-        return launch(new RunningTask(name, loop::run, null, false), PATIENCE);
+        return launch(new RunningTask(name, loop::run, null, false, ticker), PATIENCE);
     }
 
     /** Runs a loop that handles outages itself, and that must not end until {@code stop} is called. */
     public RunningTask startLoop(String name, Runnable loop, Runnable stop) {
-        return launch(new RunningTask(name, loop::run, stop, false), PATIENCE);
+        return launch(new RunningTask(name, loop::run, stop, false, ticker), PATIENCE);
     }
 
     /** Runs work that has to complete once, such as a start. The task is dead if it throws. */
     public RunningTask startOnce(String name, Task.Round work) {
-        return launch(new RunningTask(name, work, null, true), PATIENCE);
+        return launch(new RunningTask(name, work, null, true, ticker), PATIENCE);
     }
 
     private RunningTask launch(RunningTask task, Duration patience) {
@@ -68,13 +68,14 @@ public final class Supervisor {
         return outages.stream().anyMatch(type -> type.isInstance(failure));
     }
 
-    /** Only a dead task is a fault. A failing one is a doubt, because a restart does not bring back the server that it needs. */
+    /** Only a dead task is a fault. One that fails or hangs is a doubt, because a restart does not bring back the server that it waits for. */
     public ProbeResult health() {
         ProbeResult health = ProbeResult.FINE;
         for (RunningTask task : tasks.values()) {
             TaskState state = task.state();
             health = health.require(state != TaskState.DEAD, "task " + task.name() + " has ended unexpectedly")
-                    .expect(state != TaskState.FAILING, "task " + task.name() + ": " + task.consequence());
+                    .expect(state != TaskState.FAILING, "task " + task.name() + ": " + task.consequence())
+                    .expect(state != TaskState.HANGING, "task " + task.name() + " hangs: " + task.consequence());
         }
         return health;
     }
@@ -89,12 +90,21 @@ public final class Supervisor {
                 # HELP foreshard_task_failures_total Rounds of a background task that have failed
                 # TYPE foreshard_task_failures_total counter
                 """);
+        StringBuilder ages = new StringBuilder("""
+                # HELP foreshard_task_progress_age_seconds Time since a background task has last completed a round or a step of one
+                # TYPE foreshard_task_progress_age_seconds gauge
+                """);
         tasks.forEach((name, task) -> {
             String label = "task=\"" + name + "\"";
             String state = task.state().name().toLowerCase(Locale.ROOT);
             states.append("foreshard_task_state{state=\"" + state + "\"," + label + "} 1\n");
             failures.append("foreshard_task_failures_total{" + label + "} " + task.failures() + "\n");
+            ages.append("foreshard_task_progress_age_seconds{" + label + "} "
+                    + task.sinceProgress().toSeconds() + "\n");
         });
-        return states.append(failures).toString();
+        return states.append(failures)
+                .append(ages)
+                .append(UncaughtErrors.metric())
+                .toString();
     }
 }

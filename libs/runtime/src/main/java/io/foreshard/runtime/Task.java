@@ -19,6 +19,8 @@ public final class Task {
     /** Work has to resume soon after an outage, so the pause after failures grows to this, or stays at a longer interval. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
+    static final String DEFAULT_CONSEQUENCE = "its work is not done at present";
+
     final String name;
     final Duration interval;
     final Round round;
@@ -30,9 +32,9 @@ public final class Task {
 
     Runnable otherwise = () -> {};
     Backoff backoff;
-    String consequence = "its work is not done at present";
+    String consequence = DEFAULT_CONSEQUENCE;
 
-    /** One round of the work. It may block, and it reports a failure by throwing. */
+    /** One round of the work. It may block, and it reports a failure by throwing. A round that may take minutes reports its progress to {@link CurrentTask}. */
     @FunctionalInterface
     public interface Round {
         void run() throws InterruptedException;

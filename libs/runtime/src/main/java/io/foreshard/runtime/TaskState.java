@@ -7,8 +7,10 @@ public enum TaskState {
     /** Another process is elected for it. */
     STANDBY,
     RUNNING,
-    /** Its last round has failed, and it tries again. */
+    /** Its last round or attempt has failed, and it tries again. */
     FAILING,
+    /** It has been working for ten minutes without any progress. */
+    HANGING,
     /** It has completed, or was asked to stop. */
     STOPPED,
     /** Its thread has ended unexpectedly, which only a restart of the process repairs. */

@@ -143,17 +143,62 @@ class RoundsTest {
     }
 
     @Test
-    void aRetryCountsAsFailingUntilItHasLastedForAMinute() throws InterruptedException {
+    void aRetryCountsAsFailingUntilItHasMadeProgressForAMinute() throws InterruptedException {
         work = RoundsTest::outage;
         take(3);
         work = () -> {
+            CurrentTask.reportProgress();
             assertEquals(TaskState.FAILING, rounds.state());
             nanos += Duration.ofMinutes(1).toNanos();
+            assertEquals(TaskState.FAILING, rounds.state());
+            CurrentTask.reportProgress();
             assertEquals(TaskState.RUNNING, rounds.state());
             outage();
         };
         assertEquals(List.of(250L), take(1));
         assertEquals(TaskState.FAILING, rounds.state());
+    }
+
+    @Test
+    void aLongRoundHangsOnlyWhileItMakesNoProgress() throws InterruptedException {
+        work = () -> {
+            for (int step = 0; step < 100; step++) {
+                nanos += Duration.ofMinutes(9).toNanos();
+                assertEquals(TaskState.RUNNING, rounds.state());
+                CurrentTask.reportProgress();
+            }
+            nanos += Duration.ofMinutes(10).toNanos();
+            assertEquals(TaskState.HANGING, rounds.state());
+        };
+        take(1);
+        assertEquals(TaskState.RUNNING, rounds.state());
+    }
+
+    @Test
+    void thePauseBetweenRoundsIsNoHang() throws InterruptedException {
+        take(1);
+        nanos += Duration.ofDays(1).toNanos();
+        assertEquals(TaskState.RUNNING, rounds.state());
+    }
+
+    @Test
+    void failedRoundsAreNoProgressAndNoHang() throws InterruptedException {
+        work = RoundsTest::outage;
+        take(1000);
+        assertEquals(TaskState.FAILING, rounds.state());
+        assertEquals(Duration.ofNanos(nanos), rounds.progress().sinceProgress());
+    }
+
+    @Test
+    void aRoundThatReportsAFailureIsFailingAndKeepsItsInterval() throws InterruptedException {
+        work = CurrentTask::reportFailure;
+        assertEquals(List.of(250L, 250L, 250L), take(3));
+        assertEquals(TaskState.FAILING, rounds.state());
+        assertEquals(3, rounds.failures());
+
+        work = () -> {};
+        take(1);
+        assertEquals(TaskState.RUNNING, rounds.state());
     }
 
     @Test

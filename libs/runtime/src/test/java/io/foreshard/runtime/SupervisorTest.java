@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,8 @@ class SupervisorTest {
     private static final Duration RARELY = Duration.ofDays(1);
 
     private final Resources resources = new Resources();
-    private final Supervisor supervisor = new Supervisor(resources, () -> 0, List.of(IllegalStateException.class));
+    private final AtomicLong nanos = new AtomicLong();
+    private final Supervisor supervisor = new Supervisor(resources, nanos::get, List.of(IllegalStateException.class));
     private final Semaphore rounds = new Semaphore(0);
     private final CompletableFuture<Throwable> uncaught = new CompletableFuture<>();
 
@@ -43,6 +46,53 @@ class SupervisorTest {
         assertTrue(rounds.tryAcquire(3, 30, SECONDS));
         assertEquals(new ProbeResult(List.of(), List.of("task sweeper: old copies stay")), supervisor.health());
         assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"failing\",task=\"sweeper\"} 1\n"));
+    }
+
+    @Test
+    void aFailingTaskWhoseNextRoundHangsNeverTurnsHealthy() throws InterruptedException {
+        AtomicBoolean first = new AtomicBoolean(true);
+        Task.Round failingThenHanging = () -> {
+            if (first.getAndSet(false)) {
+                throw new IllegalStateException("an outage");
+            }
+            rounds.release();
+            new Semaphore(0).acquire();
+        };
+        RunningTask task = supervisor.start(
+                Task.every("sweeper", OFTEN, failingThenHanging).failureMeans("old copies stay"));
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+
+        nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+        assertEquals(TaskState.FAILING, task.state());
+
+        nanos.set(Duration.ofDays(1).toNanos());
+        assertEquals(new ProbeResult(List.of(), List.of("task sweeper hangs: old copies stay")), supervisor.health());
+        assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"hanging\",task=\"sweeper\"} 1\n"));
+        assertTrue(supervisor.metrics().contains("foreshard_task_progress_age_seconds{task=\"sweeper\"} 86400\n"));
+    }
+
+    @Test
+    void aLoopIsFailingUntilItsNextProgressAndHangsWithoutAny() throws InterruptedException {
+        Semaphore next = new Semaphore(0);
+        Runnable loop = () -> {
+            for (Runnable step : List.<Runnable>of(CurrentTask::reportFailure, CurrentTask::reportProgress)) {
+                step.run();
+                rounds.release();
+                next.acquireUninterruptibly();
+            }
+        };
+        RunningTask task = supervisor.startLoop("intake", loop, () -> next.release(2));
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+        assertEquals(TaskState.FAILING, task.state());
+
+        next.release();
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+        assertEquals(ProbeResult.FINE, supervisor.health());
+
+        nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+        assertEquals(TaskState.HANGING, task.state());
+        assertFalse(task.hasEnded());
+        assertTrue(supervisor.health().passes());
     }
 
     @Test

@@ -1,0 +1,82 @@
+package io.foreshard.runtime;
+
+import java.time.Duration;
+
+/** Records when one task has made progress and when it has failed, and concludes whether it is failing or hanging. Thread-safe. */
+final class TaskProgress {
+
+    /** This exceeds the longest wait of a working task, which is that of six minutes for the outcome of a migration. */
+    static final Duration HANGS_AFTER = Duration.ofMinutes(10);
+
+    private final Ticker ticker;
+    private final Duration recoveredAfter;
+    private boolean working;
+    private boolean failing;
+    private boolean failedInThisRound;
+    private long failures;
+    private long progressAtNanos;
+    private long activeAtNanos;
+    private long attemptSinceNanos;
+
+    /** @param recoveredAfter for how long work that has not ended must make progress before it has overcome a failure */
+    TaskProgress(Ticker ticker, Duration recoveredAfter) {
+        this.ticker = ticker;
+        this.recoveredAfter = recoveredAfter;
+        this.progressAtNanos = ticker.nanos();
+    }
+
+    synchronized void begin() {
+        working = true;
+        failedInThisRound = false;
+        activeAtNanos = ticker.nanos();
+        attemptSinceNanos = activeAtNanos;
+    }
+
+    synchronized void advanced() {
+        activeAtNanos = ticker.nanos();
+        progressAtNanos = activeAtNanos;
+        if (progressAtNanos - attemptSinceNanos >= recoveredAfter.toNanos()) {
+            failing = false;
+        }
+    }
+
+    synchronized void failed() {
+        failing = true;
+        failedInThisRound = true;
+        failures++;
+        activeAtNanos = ticker.nanos();
+        attemptSinceNanos = activeAtNanos;
+    }
+
+    synchronized void end() {
+        working = false;
+    }
+
+    /** Records that a round has returned, which is a success unless it has reported a failure. */
+    synchronized void returned() {
+        if (!failedInThisRound) {
+            failing = false;
+            progressAtNanos = ticker.nanos();
+        }
+    }
+
+    synchronized boolean isFailing() {
+        return failing;
+    }
+
+    /** Returns the given state, unless the task is hanging or failing. */
+    synchronized TaskState stateOr(TaskState otherwise) {
+        if (working && ticker.nanos() - activeAtNanos >= HANGS_AFTER.toNanos()) {
+            return TaskState.HANGING;
+        }
+        return failing ? TaskState.FAILING : otherwise;
+    }
+
+    synchronized long failures() {
+        return failures;
+    }
+
+    synchronized Duration sinceProgress() {
+        return Duration.ofNanos(ticker.nanos() - progressAtNanos);
+    }
+}
