@@ -5,6 +5,7 @@ import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.workflows.evacuation.RuleHandover;
@@ -81,7 +82,7 @@ final class FirstContact {
         try {
             threads.invokeAll(
                     stores.stream()
-                            .map(store -> Executors.callable(() -> contact(store, task)))
+                            .map(store -> Executors.callable(Callbacks.reporting(() -> contact(store, task))))
                             .toList(),
                     patience.toMillis(),
                     TimeUnit.MILLISECONDS);

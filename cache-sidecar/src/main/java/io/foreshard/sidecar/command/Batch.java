@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.core.store.Mutation;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.WritePath;
 import io.foreshard.sidecar.resp.Reply;
@@ -48,7 +49,7 @@ record Batch(List<Plan> plans) {
         List<CompletableFuture<Reply>> replies =
                 plans.stream().map(plan -> enter(plan, byKey)).toList();
         byKey.forEach((key, steps) -> {
-            var unused = write(items, key, steps).whenComplete((answers, failure) -> {
+            Callbacks.whenDone(write(items, key, steps), (answers, failure) -> {
                 for (int i = 0; i < steps.size(); i++) {
                     if (failure == null) {
                         steps.get(i).reply().complete(answers.get(i));

@@ -7,6 +7,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.partitions.tables.CustomerLookUps;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.HomeMap;
@@ -157,7 +158,7 @@ public final class HomeCommands {
                 .thenCompose(spelled -> map.refresh(spelled, 0).thenCompose(known -> {
                     CompletableFuture<Home> moved = map.awaitHome(spelled, known.epoch() + 1);
                     // The watch may have missed the move, so the map is read as well.
-                    var unused = map.refresh(spelled, known.epoch() + 1).thenAccept(read -> {
+                    Callbacks.onSuccess(map.refresh(spelled, known.epoch() + 1), read -> {
                         if (read.epoch() > known.epoch()) {
                             moved.complete(read);
                         }
@@ -269,9 +270,10 @@ public final class HomeCommands {
         if (micros < 0 || (!write && !arguments.word(2).equals("read"))) {
             throw new CommandException(Arguments.SYNTAX);
         }
-        var unused = spelling.of(item)
-                .thenCompose(spelled ->
-                        map.locate(spelled).thenAccept(home -> report.accessed(Key.of(spelled), write, home, micros)));
+        Callbacks.onSuccess(
+                spelling.of(item),
+                spelled -> Callbacks.onSuccess(
+                        map.locate(spelled), home -> report.accessed(Key.of(spelled), write, home, micros)));
         return new Plan.Answer(Reply.OK);
     }
 

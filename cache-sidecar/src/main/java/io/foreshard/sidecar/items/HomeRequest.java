@@ -6,6 +6,7 @@ import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.runtime.Callbacks;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -61,7 +62,7 @@ abstract class HomeRequest<R> {
             super(key);
             this.steps = List.copyOf(steps);
             this.prompt = prompt;
-            var unused = result().whenComplete((all, failure) -> {
+            Callbacks.whenDone(result(), (all, failure) -> {
                 if (failure != null) {
                     remaining().forEach(step -> step.written().completeExceptionally(failure));
                 }

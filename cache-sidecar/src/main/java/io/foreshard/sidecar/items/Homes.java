@@ -14,6 +14,7 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.StoreGate;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
 import java.time.Duration;
@@ -174,7 +175,7 @@ public final class Homes implements AutoCloseable {
     }
 
     private void follow(HomeRequest<?> request, CompletableFuture<Home> located) {
-        var unused = located.whenComplete((home, failure) -> {
+        Callbacks.whenDone(located, (home, failure) -> {
             if (failure == null) {
                 dispatch(request, home);
             } else {
@@ -241,7 +242,7 @@ public final class Homes implements AutoCloseable {
             if (next.isDone()) {
                 return;
             }
-            var unused = map.refresh(request.key().item(), minEpoch).whenComplete((home, failure) -> {
+            Callbacks.whenDone(map.refresh(request.key().item(), minEpoch), (home, failure) -> {
                 if (failure != null) {
                     next.completeExceptionally(failure);
                 } else if (request.mayGoTo(home, routing)) {
@@ -325,13 +326,11 @@ public final class Homes implements AutoCloseable {
 
     /** No thread waits meanwhile. The write then begins anew, so that placing its customer does not use up the time that it may wait for a move. */
     private void place(HomeRequest.Write write) {
-        var unused = settings.newCustomers()
-                .place(write.key().item(), write.home())
-                .thenAccept(home -> {
-                    write.customerIsPlaced = true;
-                    write.restartClock();
-                    dispatch(write, home);
-                });
+        Callbacks.onSuccess(settings.newCustomers().place(write.key().item(), write.home()), home -> {
+            write.customerIsPlaced = true;
+            write.restartClock();
+            dispatch(write, home);
+        });
     }
 
     /** Ends a request that only an operator can help. */
@@ -387,7 +386,7 @@ public final class Homes implements AutoCloseable {
             atThisHome.run();
             return;
         }
-        var unused = map.refresh(request.key().item(), 0).whenComplete((home, failure) -> {
+        Callbacks.whenDone(map.refresh(request.key().item(), 0), (home, failure) -> {
             if (failure == null && !home.partition().equals(request.home().partition())) {
                 dispatch(request, home);
             } else {

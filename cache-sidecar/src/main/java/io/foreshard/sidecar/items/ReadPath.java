@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.memory.ByteBudget;
@@ -182,7 +183,7 @@ public final class ReadPath {
                 others.add(lookup);
                 continue;
             }
-            var unused = shadows.read(lookup.key, oldest).whenComplete((found, failure) -> {
+            Callbacks.whenDone(shadows.read(lookup.key, oldest), (found, failure) -> {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
                 if (copy != null && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
                     local.written(copy.key(), copy.stamp(), clock.millis());
@@ -283,7 +284,7 @@ public final class ReadPath {
                 lookup.token = token;
                 lookup.askedAtMillis = nowMillis;
                 atHome.put(key, lookup);
-                var unused = lookup.whenComplete((served, failure) -> atHome.remove(key, lookup));
+                Callbacks.whenDone(lookup, (served, failure) -> atHome.remove(key, lookup));
                 first.add(lookup);
                 if (!lookup.isPrefetch()) {
                     requested.add(key);
@@ -297,7 +298,7 @@ public final class ReadPath {
     }
 
     private void join(Lookup lookup, Lookup running) {
-        var unused = running.whenComplete((served, failure) -> {
+        Callbacks.whenDone(running, (served, failure) -> {
             if (failure != null) {
                 lookup.completeExceptionally(failure);
                 return;
@@ -315,7 +316,7 @@ public final class ReadPath {
         var answers = homes.read(lookups.stream().map(lookup -> lookup.key).toList());
         for (int i = 0; i < answers.size(); i++) {
             Lookup lookup = lookups.get(i);
-            var unused = answers.get(i).whenComplete((copy, failure) -> {
+            Callbacks.whenDone(answers.get(i), (copy, failure) -> {
                 if (failure == null) {
                     answer(lookup, keep(lookup, copy), homes.tierOf(copy.home().partition()));
                 } else {

@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.resp.Reply;
 import java.time.Duration;
@@ -82,7 +83,7 @@ public final class Updates implements AutoCloseable {
         }
         List<Pending> updates = pending(works);
         for (Pending update : updates) {
-            var unused = update.result().whenComplete((done, failure) -> places.release());
+            Callbacks.whenDone(update.result(), (done, failure) -> places.release());
         }
         boolean isFirst;
         synchronized (this) {
@@ -148,10 +149,10 @@ public final class Updates implements AutoCloseable {
         if (round.isEmpty()) {
             return;
         }
-        var unused = reads.read(List.of(key), true)
+        Callbacks.reportFailureOf(reads.read(List.of(key), true)
                 .get(0)
                 .thenComposeAsync(read -> run(round, read), threads)
-                .whenCompleteAsync(
+                .handleAsync(
                         (ended, failure) -> {
                             if (failure != null) {
                                 round.forEach(update -> update.result().completeExceptionally(failure));
@@ -161,8 +162,9 @@ public final class Updates implements AutoCloseable {
                                     round.stream()
                                             .filter(update -> !update.result().isDone())
                                             .toList());
+                            return true;
                         },
-                        threads);
+                        threads));
     }
 
     private synchronized List<Pending> take(Key key, List<Pending> repeated) {

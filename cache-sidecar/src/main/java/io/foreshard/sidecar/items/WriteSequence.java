@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.runtime.Callbacks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,7 +48,7 @@ public final class WriteSequence {
 
     private void send(Key key, List<HomeRequest.Step> steps, boolean alone) {
         HomeRequest.Write batch = new HomeRequest.Write(key, steps, alone);
-        var unused = batch.result().whenComplete((done, failure) -> next(key, failure));
+        Callbacks.whenDone(batch.result(), (done, failure) -> next(key, failure));
         homes.write(batch);
     }
 

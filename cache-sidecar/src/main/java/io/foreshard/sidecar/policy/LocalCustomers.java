@@ -6,6 +6,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.items.Lane;
 import io.foreshard.sidecar.items.NewCustomers;
@@ -93,7 +94,7 @@ public final class LocalCustomers implements NewCustomers, AutoCloseable {
         CompletableFuture<Home> home = new CompletableFuture<>();
         CompletableFuture<Home> earlier = underWay.putIfAbsent(customerId, home);
         if (earlier == null) {
-            var unused = home.whenComplete((given, failure) -> {
+            Callbacks.whenDone(home, (given, failure) -> {
                 underWay.remove(customerId, home);
                 (failure == null ? placed : failed).increment();
             });

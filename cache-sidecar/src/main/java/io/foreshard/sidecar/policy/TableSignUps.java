@@ -9,6 +9,7 @@ import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.SignUpRefusedException;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.HomeCommands;
@@ -65,8 +66,9 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         CompletableFuture<Home> home = new CompletableFuture<>();
         CompletableFuture<Home> earlier = underWay.putIfAbsent(item, home);
         if (earlier == null) {
-            var unused = home.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((found, failure) -> underWay.remove(item, home));
+            Callbacks.whenDone(
+                    home.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS),
+                    (found, failure) -> underWay.remove(item, home));
             try {
                 threads.execute(() -> begin(item, home));
             } catch (RejectedExecutionException e) {
@@ -106,8 +108,8 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
 
     private void migrate(ItemId item, Home from, PartitionId target, CompletableFuture<Home> home) {
         CompletableFuture<Home> moved = moves.map().awaitHome(item, from.epoch() + 1);
-        var unusedMoved = moved.thenAccept(home::complete);
-        var unusedEnded = home.whenComplete((found, failure) -> moved.cancel(false));
+        Callbacks.onSuccess(moved, home::complete);
+        Callbacks.whenDone(home, (found, failure) -> moved.cancel(false));
         // The sidecar follows only those parts of the map that it was asked for.
         var unusedRead = moves.map().refresh(item, from.epoch());
         moves.requests().send(Trigger.SIGN_UP, item, from, target, "sign-up in " + here, home::completeExceptionally);

@@ -8,6 +8,7 @@ import io.foreshard.core.prefetch.PrefetchLedger;
 import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.ItemCopy;
@@ -142,14 +143,6 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         }
     }
 
-    private static void guarded(Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException e) {
-            LOG.error("prefetching failed; continuing", e);
-        }
-    }
-
     /** What the same customers are likely to request next may be fetched in the same round trip. */
     @Override
     public void missed(List<Key> keys) {
@@ -242,7 +235,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     /** Continues on its own thread if the item's home is in another region. One that cannot be located now is given up. */
     private void ifFar(ItemId item, Consumer<Home> then) {
-        var unused = homes.locate(item).thenAccept(home -> {
+        Callbacks.onSuccess(homes.locate(item), home -> {
             if (homes.isFar(home)) {
                 onOwnThread(() -> then.accept(home));
             }
@@ -258,8 +251,9 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 located.put(candidate, homes.locate(candidate.item()));
             }
         }
-        var unused = CompletableFuture.allOf(located.values().toArray(new CompletableFuture<?>[0]))
-                .whenComplete((done, failure) -> onOwnThread(() -> located.forEach((candidate, home) -> {
+        Callbacks.whenDone(
+                CompletableFuture.allOf(located.values().toArray(new CompletableFuture<?>[0])),
+                (done, failure) -> onOwnThread(() -> located.forEach((candidate, home) -> {
                     if (!home.isCompletedExceptionally()) {
                         weigh(candidate, home.join(), reads.retainedUntilMillis(clock.millis()));
                     }
@@ -361,14 +355,15 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 yielding.remove(home);
                 dispatch(home, clock.millis());
             };
-            var unused = own.schedule(() -> guarded(again), YIELD_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = own.schedule(again, YIELD_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void fetch(PartitionId home, List<Fetch> batch) {
         List<Lookup> results = reads.prefetch(batch.stream().map(Fetch::wanted).toList());
-        var unused = CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
-                .whenComplete((done, failure) -> onOwnThread(() -> fetched(home, batch, results)));
+        Callbacks.whenDone(
+                CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0])),
+                (done, failure) -> onOwnThread(() -> fetched(home, batch, results)));
     }
 
     private void fetched(PartitionId home, List<Fetch> batch, List<Lookup> results) {
@@ -392,7 +387,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private void onOwnThread(Runnable work) {
         try {
-            own.execute(() -> guarded(work));
+            own.execute(work);
         } catch (RejectedExecutionException e) {
             LOG.debug("no more prefetching: this process is stopping");
         }

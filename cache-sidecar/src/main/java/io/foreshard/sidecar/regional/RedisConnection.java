@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -62,7 +64,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
             greet(words("SELECT", Integer.toString(cache.database())));
         }
         greet(words("CLIENT", "SETNAME", "foreshard-sidecar"));
-        var unused = sendAhead(words("INFO", "cluster")).whenComplete((info, refused) -> {
+        Callbacks.whenDone(sendAhead(words("INFO", "cluster")), (info, refused) -> {
             if (refused == null
                     && info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
                 close("it runs in cluster mode; expected a single server");
@@ -116,7 +118,8 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     private void awaitGreeting(Command command) {
         if (awaitingGreeting.isEmpty()) {
-            var unused = loop.schedule(
+            EventLoops.schedule(
+                    loop,
                     () -> fail(awaitingGreeting, noAnswerWithin(RegionalRedis.TIMEOUT)),
                     TIMEOUT_NANOS,
                     TimeUnit.NANOSECONDS);
@@ -132,7 +135,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         write(command);
         if (!watched) {
             watched = true;
-            var unused = loop.schedule(this::watch, TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
+            EventLoops.schedule(loop, this::watch, TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -159,7 +162,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         if (closed || pending.isEmpty()) {
             watched = false;
         } else if (left > 0) {
-            var unused = loop.schedule(this::watch, Math.min(left, TIMEOUT_NANOS), TimeUnit.NANOSECONDS);
+            EventLoops.schedule(loop, this::watch, Math.min(left, TIMEOUT_NANOS), TimeUnit.NANOSECONDS);
         } else {
             close(noAnswerWithin(timeout));
         }
@@ -178,7 +181,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         channel = context.channel();
         pending.forEach(this::write);
         flush();
-        keepAlive = loop.scheduleWithFixedDelay(() -> greet(words("PING")), 1, 1, TimeUnit.MINUTES);
+        keepAlive = EventLoops.repeat(loop, () -> greet(words("PING")), 1, TimeUnit.MINUTES);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lane;
@@ -165,14 +166,15 @@ public final class RedisRegionalCache implements RegionalCache {
         // The value comes again, and may be large.
         Key key = copy.key();
         Found withoutCopy = new Found(null, found.token());
-        var unused = own.connection()
-                .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
-                .thenApply(reply -> entries.decode(key, reply.get(0)))
-                .exceptionally(failure -> {
-                    metrics.failures.increment();
-                    return withoutCopy;
-                })
-                .thenAccept(then);
+        Callbacks.onSuccess(
+                own.connection()
+                        .send(index.confirming(copy, watermarks.streams(), keepUntilMillis))
+                        .thenApply(reply -> entries.decode(key, reply.get(0)))
+                        .exceptionally(failure -> {
+                            metrics.failures.increment();
+                            return withoutCopy;
+                        }),
+                then);
     }
 
     @Override

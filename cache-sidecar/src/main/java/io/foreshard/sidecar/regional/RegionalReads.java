@@ -2,6 +2,7 @@ package io.foreshard.sidecar.regional;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.resp.Reply;
@@ -173,8 +174,9 @@ final class RegionalReads {
         byte[] token = HexFormat.of()
                 .toHexDigits(ThreadLocalRandom.current().nextLong())
                 .getBytes(US_ASCII);
-        var unused = to.send(RegionalScript.READ.command(keys, List.of(token, RedisRegionalCache.MARKER_MILLIS)))
-                .whenComplete((values, failure) -> {
+        Callbacks.whenDone(
+                to.send(RegionalScript.READ.command(keys, List.of(token, RedisRegionalCache.MARKER_MILLIS))),
+                (values, failure) -> {
                     if (failure != null) {
                         failed(to, String.valueOf(failure.getMessage()));
                         skip(missing);

@@ -6,6 +6,7 @@ import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.transport.EventLoops;
@@ -109,7 +110,8 @@ final class RegionalRedis implements AutoCloseable {
             return current;
         }
         RedisConnection connection = new RedisConnection(cache, on);
-        var unused = CompletableFuture.runAsync(() -> connect(on, connection)); // looking up an address may block
+        Callbacks.reportFailureOf(
+                CompletableFuture.runAsync(() -> connect(on, connection))); // looking up an address may block
         return connection;
     }
 

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.core.store.Mutation;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.command.Plan;
 import io.foreshard.sidecar.command.Replies;
 import io.foreshard.sidecar.items.CrowdedCustomers;
@@ -121,8 +122,8 @@ public final class CommandRunner {
     }
 
     private static void answer(CompletableFuture<Reply> result, Receiver receiver) {
-        var unused = result.whenComplete(
-                (reply, failure) -> receiver.reply(failure == null ? reply : Replies.failed(failure), null));
+        Callbacks.whenDone(
+                result, (reply, failure) -> receiver.reply(failure == null ? reply : Replies.failed(failure), null));
     }
 
     /** The operations of one command. */
@@ -162,7 +163,7 @@ public final class CommandRunner {
 
     private void read(Plan.Read plan, Slot slot, Receiver receiver) {
         List<? extends CompletableFuture<Served>> results = reads.read(plan.keys(), slot.strict);
-        var unused = all(results).whenComplete((done, failure) -> {
+        Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
                 return;
@@ -211,7 +212,7 @@ public final class CommandRunner {
 
     private void write(Plan.Write plan, WriteSequence sequence, Slot slot, Receiver receiver) {
         List<CompletableFuture<Written>> results = writes.write(plan.changes(), sequence);
-        var unused = all(results).whenComplete((done, failure) -> {
+        Callbacks.whenDone(all(results), (done, failure) -> {
             List<Mutation.Reply> replies = new ArrayList<>(results.size());
             for (int i = 0; i < results.size(); i++) {
                 if (!results.get(i).isCompletedExceptionally()) {

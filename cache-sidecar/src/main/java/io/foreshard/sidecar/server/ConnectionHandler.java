@@ -13,6 +13,7 @@ import io.foreshard.sidecar.resp.ProtocolException;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.resp.RequestLimits;
 import io.foreshard.sidecar.resp.RequestParser;
+import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
@@ -153,7 +154,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private void startAfter(Duration pause, Slot slot) {
         waiting = slot;
         paused = true;
-        var unused = channel.eventLoop().schedule(this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
+        EventLoops.schedule(channel.eventLoop(), this::resume, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void resume() {

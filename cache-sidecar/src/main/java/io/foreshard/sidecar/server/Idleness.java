@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ final class Idleness implements Runnable {
     void checkLater() {
         long shortest =
                 Math.min(limits.idleTime().toMillis(), limits.stallTime().toMillis());
-        var unused = channel.eventLoop().schedule(this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
+        EventLoops.schedule(channel.eventLoop(), this, Math.max(10, shortest / CHECKS), TimeUnit.MILLISECONDS);
     }
 
     @Override

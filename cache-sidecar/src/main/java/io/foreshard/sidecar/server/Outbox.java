@@ -6,6 +6,7 @@ import io.foreshard.sidecar.command.Session;
 import io.foreshard.sidecar.command.SlowLog;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.resp.Reply;
+import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -133,7 +134,7 @@ final class Outbox {
         boolean plain = channel.pipeline().get(SslHandler.class) == null;
         if (plain && channel instanceof DuplexChannel duplex) {
             var unused = duplex.shutdownOutput();
-            var unusedToo = channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            EventLoops.schedule(channel.eventLoop(), this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         } else {
             close();
         }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.command.Routes;
 import io.foreshard.sidecar.items.HomeException;
+import io.foreshard.sidecar.transport.EventLoops;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -143,7 +144,8 @@ final class RouteHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         Duration pause = routes.pauseAfterLogin(host, correct);
         if (!pause.isZero()) {
             lastAnswer = lastAnswer.thenRunAsync(
-                    () -> {}, task -> context.executor().schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS));
+                    () -> {},
+                    task -> EventLoops.schedule(context.executor(), task, pause.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

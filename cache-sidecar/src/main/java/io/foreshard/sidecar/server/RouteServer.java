@@ -108,7 +108,8 @@ public final class RouteServer implements AutoCloseable {
                 channel.close();
             }
         };
-        Future<?> timer = channel.eventLoop().schedule(check, limits.stallTime().toMillis(), TimeUnit.MILLISECONDS);
+        Future<?> timer = EventLoops.timeout(
+                channel.eventLoop(), check, limits.stallTime().toMillis(), TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(closed -> timer.cancel(false));
     }
 

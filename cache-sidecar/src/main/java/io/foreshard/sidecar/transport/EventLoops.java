@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.transport;
 
+import io.foreshard.runtime.Callbacks;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.EventLoop;
@@ -19,6 +20,8 @@ import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +67,21 @@ public final class EventLoops implements AutoCloseable {
     /** To connect to another server from one of these threads. */
     public Bootstrap connecting(EventLoop loop) {
         return new Bootstrap().group(loop).channel(transport.connecting());
+    }
+
+    /** Runs a task after a delay. Netty's own method would hide its failure in a future that nothing reads. */
+    public static void schedule(EventExecutor loop, Runnable task, long delay, TimeUnit unit) {
+        var unused = timeout(loop, task, delay, unit);
+    }
+
+    /** As {@link #schedule}, for a timeout that the caller cancels when it is no longer needed. */
+    public static ScheduledFuture<?> timeout(EventExecutor loop, Runnable task, long delay, TimeUnit unit) {
+        return loop.schedule(Callbacks.reporting(task), delay, unit);
+    }
+
+    /** Runs a task at intervals until it is cancelled, also after it has failed. */
+    public static ScheduledFuture<?> repeat(EventExecutor loop, Runnable task, long interval, TimeUnit unit) {
+        return loop.scheduleWithFixedDelay(Callbacks.reporting(task), interval, interval, unit);
     }
 
     /** Each of the threads, always in the same order. */

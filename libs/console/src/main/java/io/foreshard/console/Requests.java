@@ -1,5 +1,6 @@
 package io.foreshard.console;
 
+import io.foreshard.runtime.Callbacks;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -46,9 +47,8 @@ final class Requests implements Handler<HttpServerRequest> {
             }
         });
         request.endHandler(end -> {
-            var unused = reply(request, body)
-                    .exceptionally(Api::failure)
-                    .thenAccept(reply -> send(reply, request.response()));
+            Callbacks.onSuccess(
+                    reply(request, body).exceptionally(Api::failure), reply -> send(reply, request.response()));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.foreshard.runtime;
 
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -43,27 +44,25 @@ public final class DaemonThreads {
         return pool;
     }
 
-    /** A timer for delays and timeouts. The JDK's own hides the error of a task in a future that nothing reads, while this one reports it as uncaught. */
+    /** A timer for delays and timeouts. The JDK's own hides the failure of a task in a future that nothing reads, while this one reports it as uncaught. */
     public static ScheduledThreadPoolExecutor timer(int threads, ThreadFactory factory) {
         return new ScheduledThreadPoolExecutor(threads, factory) {
             @Override
             protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
                 if (task instanceof Future<?> outcome && outcome.isDone() && !outcome.isCancelled()) {
-                    reportError(outcome);
+                    reportFailure(outcome);
                 }
             }
         };
     }
 
-    private static void reportError(Future<?> done) {
+    private static void reportFailure(Future<?> done) {
         try {
             Object unused = done.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Error error) {
-                UncaughtErrors.report(error);
-            }
+            UncaughtErrors.report(Objects.requireNonNullElse(e.getCause(), e));
         }
     }
 }

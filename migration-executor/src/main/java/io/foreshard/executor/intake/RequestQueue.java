@@ -6,6 +6,7 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.executor.publish.DeadLetters;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.run.StartResult;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -199,7 +200,7 @@ public final class RequestQueue {
 
     /** Sends an answer, and repeats it until it is in Kafka. Only then does the request's offset count as done. */
     private void settle(Supplier<CompletableFuture<Void>> answer, TopicPartition partition, long offset) {
-        var unused = answer.get().whenComplete((sent, failure) -> {
+        Callbacks.whenDone(answer.get(), (sent, failure) -> {
             if (failure == null) {
                 results.add(() -> offsets.done(partition, offset));
             } else {

@@ -18,6 +18,7 @@ import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.VisibleText;
 import java.time.Duration;
@@ -272,7 +273,7 @@ public final class MigrationRunner implements AutoCloseable {
     /** Passes a result on. If there is none, nothing has happened, and the request is tried again. */
     private static void answer(
             CompletableFuture<StartResult> judged, MigrationRecord wanted, Consumer<StartResult> result) {
-        var unused = judged.whenComplete((given, failure) -> {
+        Callbacks.whenDone(judged, (given, failure) -> {
             if (failure != null) {
                 LOG.info("migration {} is not started yet: {}", wanted.migrationId(), failure.getMessage());
             }
@@ -413,7 +414,7 @@ public final class MigrationRunner implements AutoCloseable {
             running.remove(item, last);
             return;
         }
-        var unused = plane.claims().release(item).whenComplete((released, failure) -> {
+        Callbacks.whenDone(plane.claims().release(item), (released, failure) -> {
             if (failure == null || context.after(RELEASE_AGAIN, () -> leave(item, last)) == null) {
                 running.remove(item, last);
             }

@@ -12,6 +12,7 @@ import io.foreshard.core.migration.Step;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.partitions.CutoverReservation;
+import io.foreshard.runtime.Callbacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -395,7 +396,7 @@ final class RunningMigration {
             reservation = context.effects().reserve(at);
             if (reservation.isPresent() && !reservation.get().ready().isDone()) {
                 // A store that fails here fails the next command too, and the protocol deals with that.
-                var unused = reservation.get().ready().whenComplete((ready, failure) -> again.run());
+                Callbacks.whenDone(reservation.get().ready(), (ready, failure) -> again.run());
                 return false;
             }
         }
@@ -434,13 +435,12 @@ final class RunningMigration {
                 Duration.between(at.stateSince(), now()),
                 at.copy().bytes(),
                 at.pause().length());
-        var unused = context.observer().beforeEnd(at, end, cost()).handle((published, failure) -> {
+        Callbacks.whenDone(context.observer().beforeEnd(at, end, cost()), (published, failure) -> {
             if (failure == null) {
                 perform(remove, at);
             } else {
                 accept(new Signal.Failed(at.ticket(), "its end could not be published: " + failure.getMessage()));
             }
-            return true;
         });
     }
 
@@ -476,12 +476,14 @@ final class RunningMigration {
             roundTrips += Effects.roundTrips(effect, context.settings());
         }
         // A copy of rows takes as long as the customer is large: executor.migrationDeadline ends it.
-        var unused = context.limits()
-                .pacedRows(effect, this::note, rowBytes::add)
-                .map(copy -> context.effects().perform(copy, at))
-                .orElseGet(
-                        () -> context.effects().perform(effect, at).orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS))
-                .whenComplete((answer, failure) -> {
+        Callbacks.whenDone(
+                context.limits()
+                        .pacedRows(effect, this::note, rowBytes::add)
+                        .map(copy -> context.effects().perform(copy, at))
+                        .orElseGet(() -> context.effects()
+                                .perform(effect, at)
+                                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)),
+                (answer, failure) -> {
                     if (failure == null) {
                         accept(answer);
                     } else if (failure instanceof TimeoutException) {

@@ -16,6 +16,7 @@ import io.etcd.jetcd.options.CompactOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One process's connection to etcd, shared by everything in this package. Every call has a timeout and every failure is a
@@ -47,7 +46,6 @@ public final class EtcdClient implements AutoCloseable {
     /** Calls under way at one time. */
     public static final int MAX_IN_FLIGHT = 2_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdClient.class);
     private static final int THREADS = 2;
     private static final List<Duration> FURTHER_READS = List.of(Duration.ofMillis(500), Duration.ofMillis(1500));
 
@@ -189,21 +187,16 @@ public final class EtcdClient implements AutoCloseable {
         return failures.map(cause, operation, false);
     }
 
-    /** Where each of the two ends of a call goes; what throws here is a defect and is logged as such. */
+    /** Where each of the two ends of a call goes; what throws here is a defect and is reported as uncaught. */
     public static <T> void whenDone(
             CompletableFuture<T> call, Consumer<? super T> onAnswer, Consumer<ControlPlaneException> onFailure) {
-        var unused = call.handle((answer, failure) -> {
-                    if (failure == null) {
-                        onAnswer.accept(answer);
-                    } else {
-                        onFailure.accept(EtcdFailures.known(failure));
-                    }
-                    return true;
-                })
-                .exceptionally(defect -> {
-                    LOG.error("handling an answer of etcd failed", defect);
-                    return false;
-                });
+        Callbacks.whenDone(call, (answer, failure) -> {
+            if (failure == null) {
+                onAnswer.accept(answer);
+            } else {
+                onFailure.accept(EtcdFailures.known(failure));
+            }
+        });
     }
 
     /** Waits for an answer that is bounded by the call timeout already. */
@@ -248,7 +241,7 @@ public final class EtcdClient implements AutoCloseable {
     private <T> void readAgain(
             String operation, Function<Client, CompletableFuture<T>> request, CompletableFuture<T> answer) {
         if (!answer.isDone() && inFlight.availablePermits() > MAX_IN_FLIGHT / 2) {
-            var unused = call(operation, false, request).thenAccept(answer::complete);
+            Callbacks.onSuccess(call(operation, false, request), answer::complete);
         }
     }
 

@@ -2,6 +2,7 @@ package io.foreshard.controlplane.shardmap;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.runtime.Callbacks;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +40,7 @@ final class AwaitedHomes {
             all.add(awaited);
             return all;
         });
-        var unused = awaited.home().whenComplete((home, failure) -> forget(item, awaited));
+        Callbacks.whenDone(awaited.home(), (home, failure) -> forget(item, awaited));
         // It may have changed a moment ago.
         awaited.look();
         return awaited.home();

@@ -9,6 +9,7 @@ import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.client.PrefixWatch;
 import io.foreshard.core.ItemId;
+import io.foreshard.runtime.Callbacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ final class MapBucket implements PrefixWatch.Follower, AutoCloseable {
             fail(customerId, load, new ControlPlaneException(ControlPlaneException.Code.OVERLOADED, why));
             return load.result().copy();
         }
-        var unused = load.result().whenComplete((entries, failure) -> loadPermits.release());
+        Callbacks.whenDone(load.result(), (entries, failure) -> loadPermits.release());
         // Elsewhere: the answer may be there before this thread continues, and taking it in waits for the lock.
         if (!client.later(Duration.ZERO, () -> read(customerId, load, 1))) {
             fail(customerId, load, client.failure(new IllegalStateException("closed"), "the shard map of a customer"));
