@@ -118,6 +118,6 @@ final class Arguments {
         String word = text(1);
         String cut = word.length() > 128 ? word.substring(0, 128) : word;
         String name = command().toUpperCase(Locale.ROOT);
-        return new CommandException(Reply.Failure.UNKNOWN_SUBCOMMAND + "'" + cut + "'. Try " + name + " HELP.");
+        return new CommandException(Reply.Failure.unknownSubcommand("'" + cut + "'. Try " + name + " HELP."));
     }
 }

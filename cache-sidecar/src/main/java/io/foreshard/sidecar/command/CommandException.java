@@ -7,8 +7,15 @@ final class CommandException extends Exception {
 
     private static final long serialVersionUID = 1L;
 
+    private final Reply.Failure.Kind kind;
+
     CommandException(String error) {
-        super(error, null, false, false);
+        this(new Reply.Failure(error));
+    }
+
+    CommandException(Reply.Failure error) {
+        super(error.text(), null, false, false);
+        this.kind = error.kind();
     }
 
     static CommandException wrongArity(String command) {
@@ -30,6 +37,6 @@ final class CommandException extends Exception {
     }
 
     Reply.Failure reply() {
-        return new Reply.Failure(String.valueOf(getMessage()));
+        return new Reply.Failure(String.valueOf(getMessage()), false, kind);
     }
 }

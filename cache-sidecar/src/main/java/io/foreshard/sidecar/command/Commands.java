@@ -93,7 +93,7 @@ public final class Commands {
             return new Plan.Disconnect();
         }
         throw new CommandException(MissingCommands.refusal(name)
-                .map(refusal -> session.user().isEmpty() ? NO_AUTH : refusal)
+                .map(refusal -> new Reply.Failure(session.user().isEmpty() ? NO_AUTH : refusal))
                 .orElseGet(() -> unknown(request)));
     }
 
@@ -118,7 +118,7 @@ public final class Commands {
     }
 
     /** Redis's own words, since some clients parse them. */
-    private static String unknown(byte[][] request) {
+    private static Reply.Failure unknown(byte[][] request) {
         StringBuilder arguments = new StringBuilder();
         for (int i = 1; i < request.length && arguments.length() < MAX_ECHOED; i++) {
             arguments
@@ -126,8 +126,8 @@ public final class Commands {
                     .append(cut(request[i], MAX_ECHOED - arguments.length()))
                     .append("' ");
         }
-        return Reply.Failure.UNKNOWN_COMMAND + "'" + cut(request[0], MAX_ECHOED) + "', with args beginning with: "
-                + arguments;
+        return Reply.Failure.unknownCommand(
+                "'" + cut(request[0], MAX_ECHOED) + "', with args beginning with: " + arguments);
     }
 
     private static String cut(byte[] text, int length) {

@@ -13,14 +13,24 @@ public final class HomeException extends RuntimeException {
             "this was not done, since it is unknown whether the write before it was";
 
     private final Routing.Reason reason;
+    private final boolean blocksLaterWrites;
 
     HomeException(Routing.Reason reason, String message) {
+        this(reason, message, reason == Routing.Reason.UNKNOWN);
+    }
+
+    private HomeException(Routing.Reason reason, String message, boolean blocksLaterWrites) {
         super(message, null, false, false);
         this.reason = reason;
+        this.blocksLaterWrites = blocksLaterWrites;
     }
 
     /** @param why in words that clients may read; empty for nothing to add */
     public static HomeException of(Key key, Routing.Reason reason, String why) {
+        return new HomeException(reason, message(key, reason, why));
+    }
+
+    private static String message(Key key, Routing.Reason reason, String why) {
         String item = "'" + key + "'";
         String text = switch (reason) {
             case MOVING -> "TRYAGAIN the home of " + item + " is changing; try again";
@@ -29,17 +39,18 @@ public final class HomeException extends RuntimeException {
             case OVERLOADED -> "OVERLOADED the home of " + item + " did not process the operation in time";
             case BROKEN -> "ERR the home of " + item + " failed";
         };
-        return new HomeException(reason, why.isEmpty() ? text : text + "; " + why);
+        return why.isEmpty() ? text : text + "; " + why;
     }
 
     /** For a write that must not overtake an earlier one, which may still take effect. */
     public static HomeException behindUnknown(Key key) {
-        return of(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN);
+        return new HomeException(
+                Routing.Reason.UNREACHABLE, message(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN), true);
     }
 
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
-        return reason == Routing.Reason.UNKNOWN || String.valueOf(getMessage()).endsWith(BEHIND_UNKNOWN);
+        return blocksLaterWrites;
     }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */

@@ -35,24 +35,45 @@ public sealed interface Reply {
      *
      * @param isInDoubt whether its write, or one before it, may still take effect
      */
-    record Failure(String text, boolean isInDoubt) implements Reply {
+    record Failure(String text, boolean isInDoubt, Kind kind) implements Reply {
+
+        /** Separates the errors that have to share the code of ordinary ones, because clients expect it. */
+        public enum Kind {
+            ORDINARY,
+            UNKNOWN_COMMAND,
+            UNKNOWN_SUBCOMMAND,
+            NO_SCRIPTS
+        }
 
         /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
         public static final String UNSUPPORTED = "UNSUPPORTED ";
 
-        public static final String NO_SCRIPTS =
-                "NOPERM this user may not run scripts; grant that with sidecar.users.NAME.scripts: true";
+        public static final Failure NO_SCRIPTS = new Failure(
+                "NOPERM this user may not run scripts; grant that with sidecar.users.NAME.scripts: true",
+                false,
+                Kind.NO_SCRIPTS);
 
         public static final String UNKNOWN_COMMAND = "ERR unknown command ";
-        public static final String UNKNOWN_SUBCOMMAND = "ERR unknown subcommand ";
 
         public Failure(String text) {
             this(text, false);
         }
 
+        public Failure(String text, boolean isInDoubt) {
+            this(text, isInDoubt, Kind.ORDINARY);
+        }
+
+        public static Failure unknownCommand(String rest) {
+            return new Failure(UNKNOWN_COMMAND + rest, false, Kind.UNKNOWN_COMMAND);
+        }
+
+        public static Failure unknownSubcommand(String rest) {
+            return new Failure("ERR unknown subcommand " + rest, false, Kind.UNKNOWN_SUBCOMMAND);
+        }
+
         /** Whether the sidecar refuses what Redis would do, in its own words. */
         public boolean isRefusal() {
-            return text.startsWith(UNSUPPORTED) || text.equals(NO_SCRIPTS);
+            return text.startsWith(UNSUPPORTED) || kind == Kind.NO_SCRIPTS;
         }
 
         /**
@@ -60,10 +81,10 @@ public sealed interface Reply {
          * quotes the request, which may hold secrets.
          */
         public Optional<String> refusal() {
-            if (text.startsWith(UNKNOWN_COMMAND)) {
+            if (kind == Kind.UNKNOWN_COMMAND) {
                 return Optional.of("the sidecar has no such command");
             }
-            return isRefusal() || text.startsWith(UNKNOWN_SUBCOMMAND) ? Optional.of(text) : Optional.empty();
+            return isRefusal() || kind == Kind.UNKNOWN_SUBCOMMAND ? Optional.of(text) : Optional.empty();
         }
 
         @Override

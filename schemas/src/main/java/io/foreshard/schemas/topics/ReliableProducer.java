@@ -3,6 +3,8 @@ package io.foreshard.schemas.topics;
 import io.foreshard.schemas.codec.SchemaPublisher;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -19,6 +22,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -40,8 +44,8 @@ public final class ReliableProducer implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** How Kafka's message begins if no name of a broker has an address. */
-    private static final String UNRESOLVED = "No resolvable bootstrap urls";
+    /** A broker's host and port, perhaps after a protocol. */
+    private static final Pattern BROKER = Pattern.compile("(?:[\\w.%-]*://)?([\\w.%-]+):\\d+");
 
     private final Map<String, Object> properties;
     private final String schemas;
@@ -73,14 +77,32 @@ public final class ReliableProducer implements AutoCloseable {
 
     /** Null while no broker's name can be resolved: a process starts without Kafka. */
     private @Nullable Producer<byte[], byte[]> createFirst() {
+        boolean lacksAddresses = lacksAddresses();
         try {
             return create();
         } catch (KafkaException e) {
-            if (e.getCause() instanceof ConfigException cause
-                    && String.valueOf(cause.getMessage()).startsWith(UNRESOLVED)) {
+            if (lacksAddresses && e.getCause() instanceof ConfigException) {
                 return null;
             }
             throw e;
+        }
+    }
+
+    /** Kafka's client reports that with the same exception as a mistake in the list of brokers, so the names are looked up here as well. */
+    private boolean lacksAddresses() {
+        Object brokers = properties.getOrDefault(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, "");
+        List<?> list =
+                (List<?>) ConfigDef.parseType(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, brokers, ConfigDef.Type.LIST);
+        return list.stream()
+                .map(broker -> BROKER.matcher(broker.toString()))
+                .allMatch(broker -> broker.matches() && !hasAddress(broker.group(1)));
+    }
+
+    private static boolean hasAddress(String host) {
+        try {
+            return InetAddress.getAllByName(host).length > 0;
+        } catch (UnknownHostException e) {
+            return false;
         }
     }
 

@@ -4,9 +4,11 @@ import com.google.common.base.Throwables;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Arrays;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
@@ -57,8 +59,17 @@ final class RedisFailures {
     }
 
     private static boolean neverConnected(Throwable failure) {
-        boolean connecting = String.valueOf(failure.getMessage()).startsWith("Failed to connect");
-        return connecting || hasCause(failure, ConnectException.class) || hasCause(failure, UnknownHostException.class);
+        return hasTriedEveryAddress(failure)
+                || hasCause(failure, ConnectException.class)
+                || hasCause(failure, UnknownHostException.class);
+    }
+
+    /** Jedis then gives no cause, and attaches the failure of each address. The failure of an open connection is a cause, or has nothing attached. */
+    private static boolean hasTriedEveryAddress(Throwable failure) {
+        Throwable[] attempts = failure.getSuppressed();
+        return failure.getCause() == null
+                && attempts.length > 0
+                && Arrays.stream(attempts).allMatch(IOException.class::isInstance);
     }
 
     private static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
