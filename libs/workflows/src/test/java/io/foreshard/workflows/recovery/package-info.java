@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.workflows.recovery;
+
+import org.jspecify.annotations.NullMarked;
