@@ -3,6 +3,7 @@ package io.foreshard.executor;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
+import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.policy.PolicyCompliance;
@@ -10,6 +11,7 @@ import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.publish.MigrationEvents;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
+import io.foreshard.executor.publish.SetbackWatch;
 import io.foreshard.executor.run.Limits;
 import io.foreshard.executor.run.MigrationRunner;
 import io.foreshard.executor.run.OldCopySweeper;
@@ -121,6 +123,11 @@ final class MigrationEngine {
         metrics.watch(orphans);
         recoveryTask = supervisor.start(orphans.task());
         supervisor.start(sweeper.task());
+        var setbacks = new SetbackWatch(
+                stores.byPartition().keySet(),
+                partition -> new Setbacks(session.client()).of(partition).isPresent());
+        metrics.watch(setbacks);
+        supervisor.start(setbacks.task());
     }
 
     /** From now on, checks the running migrations against the policies, and parks their cooldowns. */

@@ -187,6 +187,14 @@ public final class ExecutorMetrics {
         }
     }
 
+    /** Shows which stores have gone back and are not reconciled yet. */
+    public void watch(SetbackWatch setbacks) {
+        String text = "1 if a partition has gone back to an earlier state and is not reconciled yet";
+        for (PartitionId partition : setbacks.partitions()) {
+            gauge("partition.gone.back", text, () -> setbacks.gauge(partition), "partition", partition.name());
+        }
+    }
+
     /** Shows what waits for Kafka. */
     public void watch(Outbox outbox) {
         gauge("outbox.depth", "Records that wait for Kafka", outbox::depth);
