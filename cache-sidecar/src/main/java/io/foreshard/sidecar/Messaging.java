@@ -10,6 +10,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.LedgerEntry;
@@ -139,6 +140,8 @@ final class Messaging {
     /** Passes the records of the topic to the handler, in the background. */
     <T extends SpecificRecord> void follow(Topic topic, Class<T> type, Duration lookback, TopicHandler<T> handler) {
         var subject = new TopicFollower.Subject<>(client, name(topic), type, lookback);
-        supervisor.startLoop(topic.topicName(), new TopicFollower<>(subject, schemas, handler, clock));
+        var follower = new TopicFollower<>(subject, schemas, handler, clock);
+        supervisor.startLoop(
+                topic.topicName(), () -> follower.runObserved(CurrentTask::reportProgress, CurrentTask::reportFailure));
     }
 }

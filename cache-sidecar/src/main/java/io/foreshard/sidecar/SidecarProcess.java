@@ -207,8 +207,9 @@ final class SidecarProcess implements Service {
         // No cache is used until the policies are known, so the first clients would wait for every item.
         policies.awaitKnown(POLICIES_AT_START);
         listeners.server().acceptClients();
-        supervisor.start(
-                Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets).after(SECRETS_EVERY));
+        supervisor.start(Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets)
+                .after(SECRETS_EVERY)
+                .failureMeans("a file with a password or a certificate cannot be used"));
         readiness = new Readiness(keyRules, lease, policies, partitions, plane, watch(watermarks));
         LOG.info("sidecar of {} listens on {}", region, listeners.server().address());
         ready = true;

@@ -26,11 +26,10 @@ import io.foreshard.executor.residency.ExecutorPolicies;
 import io.foreshard.executor.residency.FencePolicies;
 import io.foreshard.executor.residency.PartitionKeeper;
 import io.foreshard.executor.residency.PolicyEnforcer;
+import io.foreshard.executor.run.SetAsideRounds;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
-import io.foreshard.runtime.Task;
-import io.foreshard.runtime.TaskState;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.policies.PolicyFollower;
@@ -47,7 +46,7 @@ final class StartUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartUp.class);
     private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SET_ASIDE_EVERY = Duration.ofMillis(500);
+
     private static final Duration INTAKE_END = Duration.ofSeconds(3);
 
     private final Supervisor supervisor;
@@ -78,7 +77,7 @@ final class StartUp {
 
     boolean takesRequests() {
         RunningTask taking = intakeTask;
-        return taking != null && taking.state() == TaskState.RUNNING;
+        return taking != null && !taking.hasEnded();
     }
 
     /** Ends takeovers and the intake, as far as they have begun: these have to stop first when the executor stops. */
@@ -147,11 +146,11 @@ final class StartUp {
                             id, tables, homes, obeyed::all, session::rule, enforcing, supervisor.ticker());
                     obeyed.watch(fences);
                     supervisor.start(fences.task());
-                    supervisor.start(Task.every("set-aside-" + id, SET_ASIDE_EVERY, tables::setOldCopiesAside)
+                    supervisor.start(new SetAsideRounds(tables::setOldCopiesAside, supervisor.ticker())
+                            .task(id)
                             .when(() -> session.rule()
                                     .filter(rule -> !rule.tableGroups().isEmpty())
-                                    .isPresent())
-                            .failureMeans("old copies stay in the application's tables"));
+                                    .isPresent()));
                 }));
         var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(configuration, engine.stores(), session::controls, inForce);

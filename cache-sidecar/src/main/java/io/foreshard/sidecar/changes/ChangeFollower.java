@@ -2,6 +2,7 @@ package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Stamp;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.ConsumerLoop;
 import io.foreshard.schemas.topics.TopicFollower;
@@ -74,7 +75,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     /** Until the thread is interrupted. */
     @Override
     public void run() {
-        loop.run();
+        loop.runObserved(CurrentTask::reportProgress, CurrentTask::reportFailure);
     }
 
     private void follow(ConsumerLoop own, KafkaConsumer<byte[], byte[]> consumer) {
@@ -91,6 +92,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         own.markConnected();
         while (!own.isOver() && !hasTopicGrown) {
             consumer.poll(POLL).forEach(this::accept);
+            own.markConnected();
         }
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.configuration.SidecarSettings.Mode;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.FailedLogins;
 import io.foreshard.runtime.LimitedLog;
 import java.security.MessageDigest;
@@ -60,6 +61,9 @@ public final class Users {
                                 name,
                                 name)));
         digests = current;
+        if (current.size() < passwords.size()) {
+            CurrentTask.reportFailure();
+        }
     }
 
     /** Notes a login from this host, and returns how long its answer has to wait. Both ports of a sidecar count together. */

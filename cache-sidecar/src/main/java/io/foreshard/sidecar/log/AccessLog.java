@@ -3,6 +3,8 @@ package io.foreshard.sidecar.log;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.TimeScale;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.schemas.AccessEvent;
@@ -21,9 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +74,8 @@ public final class AccessLog implements AutoCloseable {
     private final RecordCodec<AccessEvent> codec = RecordCodec.of(AccessEvent.class);
     private final LongAdder dropped = new LongAdder();
     private final LongAdder sent = new LongAdder();
+    private final LimitedLog refusals = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private final AtomicBoolean refused = new AtomicBoolean();
     private volatile boolean closed;
 
     /**
@@ -138,14 +144,35 @@ public final class AccessLog implements AutoCloseable {
             try {
                 boolean full = waiting.drainTo(batch, BATCH) == BATCH;
                 send(batch);
+                reportToTask();
                 over = last && !full;
                 if (!full && !over) {
                     Thread.sleep(PAUSE_MILLIS);
                 }
             } catch (RuntimeException e) {
                 LOG.error("sending access events failed; continuing", e);
+                CurrentTask.reportFailure();
             }
             batch.clear();
+        }
+    }
+
+    private void reportToTask() {
+        if (refused.getAndSet(false)) {
+            CurrentTask.reportFailure();
+        } else {
+            CurrentTask.reportProgress();
+        }
+    }
+
+    /** Counts an event that Kafka has taken or refused. It may run on a thread of the producer. */
+    private void count(@Nullable Exception failure) {
+        if (failure == null) {
+            sent.increment();
+        } else {
+            dropped.increment();
+            refusals.warn("Kafka does not take access events: {}", failure.getMessage());
+            refused.set(true);
         }
     }
 
@@ -157,10 +184,9 @@ public final class AccessLog implements AutoCloseable {
             TimeToLiveHeader.write(record.headers(), entry.timeToLiveMillis());
             entry.access().copy().write(record.headers());
             try {
-                var unused =
-                        producer.send(record, (metadata, failure) -> (failure == null ? sent : dropped).increment());
+                var unused = producer.send(record, (metadata, failure) -> count(failure));
             } catch (KafkaException e) {
-                dropped.increment();
+                count(e);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.configuration.ServerTlsConfiguration;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.tls.TlsIdentity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
@@ -87,6 +88,7 @@ final class TlsServer {
             LOG.info("new connections use the changed TLS files, with the certificate in {}", files.certificateFile());
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("the changed TLS files are not used: {}", describe(e));
+            CurrentTask.reportFailure();
         }
     }
 
@@ -95,6 +97,7 @@ final class TlsServer {
             return TlsIdentity.read(files.certificateFile(), files.keyFile());
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             LOG.warn("the changed certificate and key are not used: {}", describe(e));
+            CurrentTask.reportFailure();
             return identity;
         }
     }
@@ -104,6 +107,7 @@ final class TlsServer {
             return readAuthorities(files);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             LOG.warn("no client's certificate is accepted, because clientCaFile cannot be used: {}", describe(e));
+            CurrentTask.reportFailure();
             return List.of();
         }
     }

@@ -1,25 +1,18 @@
 package io.foreshard.executor.customers;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
-import io.foreshard.controlplane.migrations.CleanUpObstacles;
-import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
-import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.TimeScale;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.relocation.CustomerSteps;
+import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.executor.publish.MigrationReporter;
-import io.foreshard.executor.publish.Outbox;
-import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.RecordKeys;
-import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.residency.MoveRequests;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,8 +31,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves one customer by the steps that {@link CustomerSteps} decides on. Each item is an ordinary migration with
@@ -48,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #advance} blocks, and one thread at a time may call it. Any thread may call {@link #onEvent}.
  */
 final class CustomerMove {
-
-    private static final Logger LOG = LoggerFactory.getLogger(CustomerMove.class);
 
     /** The requests of a customer share one partition of the topic, where they would delay those of other customers. */
     private static final int MAX_REQUESTED = 64;
@@ -65,12 +54,11 @@ final class CustomerMove {
     private static final Set<String> OVERTAKEN = Set.of("MIGRATION_IN_PROGRESS", "MAP_CHANGED");
 
     private final Move move;
-    private final CustomerHomes homes;
-    private final Outbox outbox;
-    private final MigrationReporter reporter;
+    private final Servers servers;
+    private final InstantSource clock;
     private final CustomerSteps steps;
     private final MoveRequests requests;
-    private final RecordCodec<MigrationRequest> codec = RecordCodec.of(MigrationRequest.class);
+
     private final Deque<Map.Entry<ItemId, Home>> toRequest = new ArrayDeque<>();
     private final Map<String, ItemId> requested = new ConcurrentHashMap<>();
 
@@ -78,18 +66,47 @@ final class CustomerMove {
     private @Nullable Set<ItemId> firstItems;
 
     private volatile @Nullable String failure;
-    private volatile Instant lastAnswer = Instant.now();
+    private volatile Instant lastAnswer = Instant.EPOCH;
     private volatile Instant notBefore = Instant.MIN;
     private volatile boolean ended;
 
-    CustomerMove(Move move, CustomerHomes homes, Outbox outbox, MigrationReporter reporter) {
+    /** What the move of one customer asks of etcd, the stores and Kafka. The results of the reports complete when Kafka has them. */
+    interface Servers {
+
+        /** Returns where the customer's future items are created. */
+        Home home();
+
+        /** @param unread gets the reason for each table group that its store refuses, in which the customer may have rows */
+        Map<ItemId, Home> items(Consumer<String> unread);
+
+        List<MigrationRecord> migrations();
+
+        boolean isCleanUpBlocked(MigrationRecord migration);
+
+        /** Returns why the customer must not be handed over from this home now. */
+        Optional<String> obstacleToHandover(Home home);
+
+        void handOver();
+
+        /** Does not block. A request that Kafka does not take is repeated like one without an answer. */
+        void request(MigrationRequest request);
+
+        CompletableFuture<Void> reportMoved(Home home);
+
+        CompletableFuture<Void> reportNoData();
+
+        CompletableFuture<Void> reportStopped(String why);
+
+        void removeRecord();
+    }
+
+    CustomerMove(Move move, Servers servers, Targets targets, TimeScale timeScale, InstantSource clock) {
         this.move = move;
-        this.homes = homes;
-        this.outbox = outbox;
-        this.reporter = reporter;
+        this.servers = servers;
+        this.clock = clock;
         this.steps = new CustomerSteps(
-                Trigger.named(move.trigger()), move.source(), move.target(), move.deadline(), homes.targets());
-        this.requests = new MoveRequests(homes.configuration().timeScale(), InstantSource.system(), ITEM_DEADLINE);
+                Trigger.named(move.trigger()), move.source(), move.target(), move.deadline(), targets);
+        this.requests = new MoveRequests(timeScale, clock, ITEM_DEADLINE);
     }
 
     String id() {
@@ -101,14 +118,14 @@ final class CustomerMove {
         if (item == null) {
             return;
         }
-        lastAnswer = Instant.now();
+        lastAnswer = clock.instant();
         switch (event.getState()) {
             case REFUSED, ABORTING, ABORTED -> {
                 if (!OVERTAKEN.contains(event.getCause())) {
                     failure = item + " stays in " + event.getSourcePartition() + ": " + event.getCause()
                             + (event.getDetail().isEmpty() ? "" : " (" + event.getDetail() + ")");
                 }
-                notBefore = Instant.now().plus(PAUSE);
+                notBefore = clock.instant().plus(PAUSE);
                 requested.remove(event.getMigrationId());
             }
             case COOLDOWN, CLEANING, DONE -> requested.remove(event.getMigrationId());
@@ -117,18 +134,18 @@ final class CustomerMove {
     }
 
     boolean isDue() {
-        return !ended && !Instant.now().isBefore(notBefore);
+        return !ended && !clock.instant().isBefore(notBefore);
     }
 
     /** Ends the move once the migrations that it has requested are over. */
     void fail(String why) {
         failure = why;
-        notBefore = Instant.now().plus(PAUSE);
+        notBefore = clock.instant().plus(PAUSE);
     }
 
-    /** Takes the next step. A step that a server does not answer is tried again at the next call. */
+    /** Takes the next step. If a server fails, this throws its exception, and a later call tries again. */
     void advance() {
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         try {
             if (!requested.isEmpty() && now.isAfter(lastAnswer.plus(MAX_SILENCE))) {
                 requested.clear();
@@ -139,25 +156,22 @@ final class CustomerMove {
             }
             requestItems();
         } catch (StoreException | ControlPlaneException e) {
-            LOG.debug("migration {} waits", VisibleText.of(move.id()), e);
             waitOrFail(String.valueOf(e.getMessage()));
+            throw e;
         }
     }
 
     private void decide() {
         String why = failure;
         if (why != null) {
-            end(reporter.customerStopped(move, why));
+            end(servers.reportStopped(why));
             return;
         }
-        Home home = homes.map().homeOfCustomer(move.customerId());
+        Home home = servers.home();
         List<String> unread = new ArrayList<>();
-        Map<ItemId, Home> all = items(unread::add);
+        Map<ItemId, Home> all = servers.items(unread::add);
         if (steps.isPointless(all.keySet())) {
-            end(
-                    unread.isEmpty()
-                            ? reporter.customerHasNoData(move)
-                            : reporter.customerStopped(move, String.join("; ", unread)));
+            end(unread.isEmpty() ? servers.reportNoData() : servers.reportStopped(String.join("; ", unread)));
             return;
         }
         Map<ItemId, Home> left = steps.itemsLeft(all);
@@ -167,34 +181,20 @@ final class CustomerMove {
         if (step instanceof CustomerSteps.MoveItems due) {
             plan(due.items());
         } else if (step instanceof CustomerSteps.HandOver) {
-            homes.obstacle(move.customerId(), home.partition(), move.target())
-                    .ifPresentOrElse(
-                            this::waitOrFail, () -> homes.handOver(move.customerId(), move.target(), move.id()));
+            servers.obstacleToHandover(home).ifPresentOrElse(this::waitOrFail, servers::handOver);
         } else {
-            end(reporter.customerMoved(move, home));
+            end(servers.reportMoved(home));
         }
-    }
-
-    /** @param unread gets the reason for each table group that its store refuses, in which the customer may have rows */
-    private Map<ItemId, Home> items(Consumer<String> unread) {
-        Map<ItemId, Home> items = homes.items().values(move.customerId());
-        items.putAll(homes.items().rows(move.customerId(), (rows, why) -> {
-            LOG.warn("{} is left out: {}", VisibleText.of(rows), why.getMessage());
-            unread.accept(rows + " could not be read: " + why.getMessage());
-        }));
-        return items;
     }
 
     /** An item that has another migration is waited for, without requests that would only be refused. */
     private void plan(Map<ItemId, Home> left) {
         Map<ItemId, MigrationRecord> others = new HashMap<>();
-        new MigrationRecords(homes.etcd())
-                .ofCustomer(move.customerId())
-                .forEach(stored -> others.put(stored.record().item(), stored.record()));
+        servers.migrations().forEach(other -> others.put(other.item(), other));
         Optional<String> obstacle = Optional.empty();
         for (Map.Entry<ItemId, Home> one : left.entrySet()) {
             MigrationRecord other = others.get(one.getKey());
-            if (other == null || steps.givesWay(other, isCleanUpBlocked(other), Instant.now())) {
+            if (other == null || steps.givesWay(other, isCleanUpBlocked(other), clock.instant())) {
                 toRequest.add(one);
                 continue;
             }
@@ -204,18 +204,17 @@ final class CustomerMove {
             }
         }
         if (toRequest.isEmpty()) {
-            notBefore = Instant.now().plus(PAUSE);
+            notBefore = clock.instant().plus(PAUSE);
             obstacle.ifPresent(this::waitOrFail);
         }
     }
 
     private boolean isCleanUpBlocked(MigrationRecord other) {
-        return other.state() == MigrationState.COOLDOWN
-                && new CleanUpObstacles(homes.etcd()).get(other).isPresent();
+        return other.state() == MigrationState.COOLDOWN && servers.isCleanUpBlocked(other);
     }
 
     private void waitOrFail(String obstacle) {
-        Instant now = Instant.now();
+        Instant now = clock.instant();
         notBefore = now.plus(PAUSE);
         if (failure == null && now.isAfter(move.deadline())) {
             failure = obstacle;
@@ -227,10 +226,8 @@ final class CustomerMove {
             Map.Entry<ItemId, Home> one = toRequest.remove();
             MigrationRequest request = request(one.getKey(), one.getValue());
             requested.put(request.getId(), one.getKey());
-            lastAnswer = Instant.now();
-            // A request that Kafka does not take is repeated like one without an answer.
-            var unused = outbox.send(
-                    Topic.MIGRATION_REQUESTS, RecordKeys.ofCustomer(move.customerId()), codec.encode(request));
+            lastAnswer = clock.instant();
+            servers.request(request);
         }
     }
 
@@ -246,11 +243,10 @@ final class CustomerMove {
         try {
             published.join();
         } catch (CompletionException e) {
-            LOG.debug("the end of migration {} is not published yet", VisibleText.of(move.id()), e);
-            notBefore = Instant.now().plus(PAUSE);
-            return;
+            notBefore = clock.instant().plus(PAUSE);
+            throw e;
         }
-        new CustomerMoveRecords(homes.etcd()).remove(move);
+        servers.removeRecord();
         ended = true;
     }
 }

@@ -1,13 +1,17 @@
 package io.foreshard.executor.customers;
 
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.WatchedKeys;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords;
 import io.foreshard.controlplane.migrations.CustomerMoveRecords.Move;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.MigrationReporter;
 import io.foreshard.executor.publish.Outbox;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
@@ -17,15 +21,17 @@ import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.topics.TopicHandler;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +57,9 @@ public final class CustomerMover implements AutoCloseable {
     /** The consumer of events is kept for so long after the last move, since it takes a while to start. */
     private static final Duration LINGER = Duration.ofMinutes(1);
 
+    /** While a step takes longer than this, the task makes no progress, however many other steps end. */
+    private static final Duration SLOW_STEP = Duration.ofMinutes(1);
+
     private final CustomerHomes homes;
     private final Election election;
     private final Outbox outbox;
@@ -58,7 +67,12 @@ public final class CustomerMover implements AutoCloseable {
     private final EventSource eventSource;
     private final WatchedKeys<Move> records;
     private final Map<String, CustomerMove> moving = new ConcurrentHashMap<>();
-    private final Set<CustomerMove> advancing = ConcurrentHashMap.newKeySet();
+
+    /** The moves whose step is under way, with the time at which it began. */
+    private final Map<CustomerMove, Long> advancing = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean stepHasFailed = new AtomicBoolean();
+    private final LimitedLog outages = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private final Semaphore changed = new Semaphore(0);
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("customer-move"));
     private volatile Optional<RunningTask> task = Optional.empty();
@@ -109,7 +123,8 @@ public final class CustomerMover implements AutoCloseable {
                 Map<String, Move> recorded = records.current().values();
                 busyAtNanos = recorded.isEmpty() ? busyAtNanos : ticker.nanos();
                 if (events.following) {
-                    advance(recorded);
+                    advance(recorded, ticker.nanos());
+                    reportToTask(ticker.nanos());
                 }
                 await(recorded.isEmpty() ? IDLE : TICK);
             }
@@ -118,7 +133,21 @@ public final class CustomerMover implements AutoCloseable {
         }
     }
 
-    private void advance(Map<String, Move> recorded) {
+    private void reportToTask(long nowNanos) {
+        if (stepHasFailed.getAndSet(false)) {
+            CurrentTask.reportFailure();
+        } else if (advancing.values().stream().allMatch(since -> nowNanos - since < SLOW_STEP.toNanos())) {
+            CurrentTask.reportProgress();
+        }
+    }
+
+    private CustomerMove begin(Move move) {
+        var servers = new CustomerServers(move, homes, outbox, reporter);
+        return new CustomerMove(
+                move, servers, homes.targets(), homes.configuration().timeScale(), InstantSource.system());
+    }
+
+    private void advance(Map<String, Move> recorded, long nowNanos) {
         moving.entrySet().removeIf(one -> {
             Move move = recorded.get(one.getKey());
             return move == null || !move.id().equals(one.getValue().id());
@@ -128,10 +157,10 @@ public final class CustomerMover implements AutoCloseable {
                     .filter(move -> !moving.containsKey(move.customerId()))
                     .sorted(Comparator.comparing(Move::deadline))
                     .limit(MAX_MOVING - moving.size())
-                    .forEach(move -> moving.put(move.customerId(), new CustomerMove(move, homes, outbox, reporter)));
+                    .forEach(move -> moving.put(move.customerId(), begin(move)));
         }
         for (CustomerMove move : moving.values()) {
-            if (move.isDue() && advancing.add(move)) {
+            if (move.isDue() && advancing.putIfAbsent(move, nowNanos) == null) {
                 threads.execute(() -> advance(move));
             }
         }
@@ -140,7 +169,11 @@ public final class CustomerMover implements AutoCloseable {
     private void advance(CustomerMove move) {
         try {
             move.advance();
+        } catch (StoreException | ControlPlaneException | CompletionException e) {
+            outages.warn("migration {} waits: {}", VisibleText.of(move.id()), e.getMessage());
+            stepHasFailed.set(true);
         } catch (RuntimeException e) {
+            stepHasFailed.set(true);
             LOG.error("migration {} failed", VisibleText.of(move.id()), e);
             move.fail("see the executor's log");
         } finally {

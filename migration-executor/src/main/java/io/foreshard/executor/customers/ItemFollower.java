@@ -9,6 +9,9 @@ import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -52,7 +55,7 @@ public final class ItemFollower {
     /** By customer, in the order in which they are due. */
     private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
-    private final LimitedLog failures = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private final LimitedLog overflows = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private int batchSize = 1;
 
     private record Waiting(MigrationRecord moved, long dueNanos) {}
@@ -74,13 +77,14 @@ public final class ItemFollower {
         return Task.every("item-follower-" + (index + 1), LOOK_EVERY, this::lookAtDue)
                 .after(LOOK_EVERY.multipliedBy(index).dividedBy(THREADS))
                 .when(ready)
+                .backingOff(Backoff.constant(LOOK_EVERY))
                 .failureMeans("customers do not follow their items at present");
     }
 
     /** The migration has moved its item. */
     public synchronized void onMoved(MigrationRecord moved) {
         if (waiting.size() >= MAX_WAITING) {
-            failures.warn("{} customers wait to follow their items; others follow after their cooldown", MAX_WAITING);
+            overflows.warn("{} customers wait to follow their items; others follow after their cooldown", MAX_WAITING);
         } else {
             waiting.merge(
                     moved.item().customerId(),
@@ -90,11 +94,14 @@ public final class ItemFollower {
     }
 
     private void lookAtDue() {
+        DeferredFailure failure = new DeferredFailure();
         for (Map<String, MigrationRecord> batch = takeDue(); !batch.isEmpty(); batch = takeDue()) {
             long begin = ticker.nanos();
-            look(batch);
+            look(batch, failure);
             adapt(batch.size(), ticker.nanos() - begin);
+            CurrentTask.reportProgress();
         }
+        failure.throwIfAny();
     }
 
     private synchronized Map<String, MigrationRecord> takeDue() {
@@ -118,7 +125,7 @@ public final class ItemFollower {
         batchSize = (int) Math.max(1, Math.min(fitting, Math.min(2L * batchSize, ShardMap.MAX_CUSTOMERS)));
     }
 
-    private void look(Map<String, MigrationRecord> batch) {
+    private void look(Map<String, MigrationRecord> batch, DeferredFailure failure) {
         try {
             if (!ready.getAsBoolean()) {
                 return;
@@ -126,18 +133,18 @@ public final class ItemFollower {
             Map<String, Destination> following = new HashMap<>();
             for (ShardMap.Customer customer : homes.map().customers(List.copyOf(batch.keySet()))) {
                 MigrationRecord moved = Objects.requireNonNull(batch.get(customer.id()));
-                if (shouldFollow(customer, moved)) {
+                if (shouldFollow(customer, moved, failure)) {
                     following.put(customer.id(), new Destination(moved.target(), moved.migrationId()));
                 }
             }
             homes.handOverAll(following);
         } catch (StoreException | ControlPlaneException e) {
-            failures.warn("a customer has not followed its items: {}", e.getMessage());
+            failure.add(e);
         }
     }
 
     /** Deleted and expired items do not count: nothing would ever move them. */
-    private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved) {
+    private boolean shouldFollow(ShardMap.Customer customer, MigrationRecord moved, DeferredFailure failure) {
         PartitionId target = moved.target();
         PartitionId present = customer.home().partition();
         if (customer.isBeingMoved()
@@ -149,7 +156,7 @@ public final class ItemFollower {
             return HomeChoice.otherHomes(target, present, customer.values()).stream()
                     .noneMatch(partition -> homes.items().ownsAnyValue(partition, customer.id()));
         } catch (StoreException e) {
-            failures.warn("a customer has not followed its items: {}", e.getMessage());
+            failure.add(e);
             return false;
         }
     }

@@ -3,6 +3,7 @@ package io.foreshard.executor.intake;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.executor.run.Limits;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ConsumerLoop;
@@ -90,7 +91,7 @@ public final class RequestIntake implements Runnable {
 
     @Override
     public void run() {
-        loop.run();
+        loop.runObserved(CurrentTask::reportProgress, CurrentTask::reportFailure);
     }
 
     /** Reads requests with one consumer. Its requests are forgotten only after it is closed, because closing may still commit offsets. */

@@ -1,6 +1,7 @@
 package io.foreshard.executor.publish;
 
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
@@ -57,6 +58,7 @@ public final class Outbox implements AutoCloseable {
     private final LimitedLog outage = LimitedLog.oncePerOutage(LOG);
     private final LimitedLog failures = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
     private volatile boolean closing;
+    private long reportedFailures;
 
     private record Letter(ProducerRecord<byte[], byte[]> content, CompletableFuture<Void> sent) {}
 
@@ -118,15 +120,28 @@ public final class Outbox implements AutoCloseable {
                     postAll(letter);
                     rest();
                 }
+                reportToTask();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /** Records are given up on any thread, so the task learns of them by their number. */
+    private void reportToTask() {
+        long now = failed.get();
+        if (now > reportedFailures) {
+            reportedFailures = now;
+            CurrentTask.reportFailure();
+        } else {
+            CurrentTask.reportProgress();
+        }
+    }
+
     private void postAll(Letter first) throws InterruptedException {
         for (Letter next = first; next != null; next = queue.poll()) {
             post(next);
+            reportToTask();
         }
     }
 
@@ -140,6 +155,7 @@ public final class Outbox implements AutoCloseable {
     /** While Kafka cannot be reached all records wait; one whose topic does not exist is given up, for the others' sake. */
     private void post(Letter letter) throws InterruptedException {
         for (int attempt = 1; !isTaken(letter, attempt); attempt++) {
+            CurrentTask.reportFailure();
             TimeUnit.MILLISECONDS.sleep(REST_MILLIS);
         }
         if (outage.recovered()) {

@@ -3,6 +3,7 @@ package io.foreshard.executor.publish;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.Election;
 import io.foreshard.controlplane.shardmap.ShardMapFeed;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.MapScope;
@@ -65,6 +66,7 @@ public final class ShardMapPublisher {
             while (election.term().isPresent()) {
                 ShardMapFeed.Batch batch = feed.poll(POLL);
                 send(batch.changes());
+                CurrentTask.reportProgress();
                 boolean due = ticker.nanos() - storedAt > STORE_EVERY.toNanos();
                 if (due && batch.completeTo() > published) {
                     if (!ShardMapFeed.published(client, election, batch.completeTo())) {

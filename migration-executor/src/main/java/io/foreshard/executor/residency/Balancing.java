@@ -1,6 +1,7 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.members.Membership;
 import io.foreshard.controlplane.members.ProtocolLevel;
@@ -16,8 +17,11 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
@@ -30,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +60,7 @@ final class Balancing {
     private final PartitionConfiguration partition;
     private final AsyncPartitionStore store;
     private final LimitedLog stuck = LimitedLog.oncePerOutage(LOG);
+    private final DeferredFailure failure = new DeferredFailure();
     private boolean awaitsOldCopies;
     private long dueAtNanos;
 
@@ -75,12 +81,23 @@ final class Balancing {
         this.store = Objects.requireNonNull(destinations.stores().byPartition().get(partition.id()));
     }
 
-    /** Takes the next round if one is due. */
+    /** Takes the next round if one is due, and throws the failure of the latest round while the partition needs another. */
     void advance() throws InterruptedException {
         StoreStatus status = destinations.stores().status(partition.id());
-        if (!status.reachable() || status.bytes() <= partition.capacityBytes() || ticker.nanos() - dueAtNanos < 0) {
-            return;
+        if (!status.reachable() || status.bytes() <= partition.capacityBytes()) {
+            failure.clear();
+        } else if (ticker.nanos() - dueAtNanos >= 0) {
+            failure.clear();
+            try {
+                relieve();
+            } catch (StoreException | KafkaException | ControlPlaneException e) {
+                failure.add(e);
+            }
         }
+        failure.throwIfAny();
+    }
+
+    private void relieve() throws InterruptedException {
         dueAtNanos = ticker.nanos() + PAUSE.toNanos();
         // The old copies of the last round count in the size until they are deleted, and for a moment longer.
         boolean awaited = awaitsOldCopies;
@@ -134,6 +151,7 @@ final class Balancing {
                     return plan;
                 }
                 plan.offer(customer, sizesOf(customer));
+                CurrentTask.reportProgress();
             }
             cursor = page.next();
         } while (!cursor.equals(ItemPage.END));
@@ -180,8 +198,9 @@ final class Balancing {
                 partition.id(),
                 customers.size(),
                 partition.region());
-        try (Reconciler reconciler = new Reconciler(destinations, etcd, migrations.get(), elected)) {
+        try (Reconciler reconciler = Reconciler.of(destinations, etcd, migrations.get(), elected)) {
             reconciler.moveCustomers(partition.id(), customers, plan::of, () -> {});
+            reconciler.failure().ifPresent(failure::add);
             List<String> obstacles = reconciler.obstacles(1);
             if (!obstacles.isEmpty()) {
                 LOG.warn("some customers stay in {}: {}", partition.id(), VisibleText.of(obstacles.get(0)));

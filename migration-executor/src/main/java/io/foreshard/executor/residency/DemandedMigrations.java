@@ -9,6 +9,7 @@ import io.foreshard.core.migration.MigrationProtocol;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.executor.publish.EventSource;
 import io.foreshard.executor.publish.Outbox;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -35,7 +36,7 @@ import java.util.function.IntSupplier;
  * The migrations that an executor itself demands: requests them on the topic that all executors share, and counts them as under way until an event says how they
  * went. Thread-safe; only the methods that wait block.
  */
-public final class DemandedMigrations implements TopicHandler<MigrationEvent>, AutoCloseable {
+public final class DemandedMigrations implements TopicHandler<MigrationEvent>, Reconciler.Migrations {
 
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
@@ -82,17 +83,20 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
     }
 
     /** Waits until the events of what is requested from now on will be seen; returns whether they will. */
-    boolean awaitEvents() throws InterruptedException {
+    @Override
+    public boolean awaitEvents() throws InterruptedException {
         return following.await(EVENTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Waits until a further request is within the share of the executors' limit; returns false once the caller no longer continues. */
-    boolean awaitRoom(BooleanSupplier continues) throws InterruptedException {
+    @Override
+    public boolean awaitRoom(BooleanSupplier continues) throws InterruptedException {
         return await(Math.max(1, (int) (SHARE * capacity.getAsInt())), continues);
     }
 
     /** Waits until all have committed or failed, for as long as the caller continues. */
-    void awaitAll(BooleanSupplier continues) throws InterruptedException {
+    @Override
+    public void awaitAll(BooleanSupplier continues) throws InterruptedException {
         boolean unused = await(1, continues);
     }
 
@@ -117,17 +121,20 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
     }
 
     /** How many were not moved, by the reason. */
-    Map<String, Long> failures() {
+    @Override
+    public Map<String, Long> failures() {
         return Map.copyOf(failures);
     }
 
     /** How many have committed. */
-    long moved() {
+    @Override
+    public long moved() {
         return moved.get();
     }
 
     /** Has no effect if the map names another home than the source. */
-    void request(Relocation.Wanted move) {
+    @Override
+    public void request(Relocation.Wanted move) {
         String id = MoveRequests.newId(move.trigger());
         underWay.put(id, clock.instant());
         lookUps.execute(() -> send(id, move));
@@ -144,12 +151,11 @@ public final class DemandedMigrations implements TopicHandler<MigrationEvent>, A
                     .setId(id)
                     .build();
             byte[] key = RecordKeys.ofCustomer(request.getCustomerId());
-            var unused = outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request))
-                    .whenComplete((sent, failure) -> {
-                        if (failure != null) {
-                            failed(id, "Kafka did not take the request");
-                        }
-                    });
+            Callbacks.whenDone(outbox.send(Topic.MIGRATION_REQUESTS, key, codec.encode(request)), (sent, failure) -> {
+                if (failure != null) {
+                    failed(id, "Kafka did not take the request");
+                }
+            });
         } catch (ControlPlaneException e) {
             failed(id, "etcd did not answer");
         }

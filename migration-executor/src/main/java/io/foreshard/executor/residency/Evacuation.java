@@ -14,6 +14,7 @@ import io.foreshard.core.relocation.EvacuationMoves;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.evacuation.RuleHandover;
@@ -50,6 +51,7 @@ final class Evacuation {
     private final Ticker ticker;
     private final PartitionId partition;
     private final Evacuations evacuations;
+    private final DeferredFailure failure = new DeferredFailure();
     private long futileRounds;
     private long dueAtNanos;
     private boolean isEmpty;
@@ -74,11 +76,16 @@ final class Evacuation {
         this.evacuations = new Evacuations(etcd);
     }
 
-    /** Takes the next round if it is due. */
+    /** Takes the next round if it is due, and throws the failure of the latest round. */
     void advance() throws InterruptedException {
-        if (ticker.nanos() - dueAtNanos < 0) {
-            return;
+        if (ticker.nanos() - dueAtNanos >= 0) {
+            failure.clear();
+            takeRound();
         }
+        failure.throwIfAny();
+    }
+
+    private void takeRound() throws InterruptedException {
         boolean moved = false;
         boolean wasEmpty = isEmpty;
         isEmpty = false;
@@ -91,6 +98,7 @@ final class Evacuation {
                 waitFor("an executor of an earlier release is running");
             }
         } catch (StoreException e) {
+            failure.add(e);
             waitFor(String.valueOf(e.getMessage()));
         }
         futileRounds = moved || (isEmpty && !wasEmpty) ? 0 : futileRounds + 1;
@@ -123,7 +131,7 @@ final class Evacuation {
         if (isEmpty) {
             return false;
         }
-        try (Reconciler reconciler = new Reconciler(destinations, etcd, migrations.get(), this::isWanted)) {
+        try (Reconciler reconciler = Reconciler.of(destinations, etcd, migrations.get(), this::isWanted)) {
             reconciler.moveCustomers(
                     partition,
                     residents.first(),
@@ -132,6 +140,7 @@ final class Evacuation {
                             Math.max(1, residents.count() - reconciler.departed()),
                             reconciler.obstacles(MAX_OBSTACLES)));
             publish(Math.max(1, residents.count() - reconciler.departed()), reconciler.obstacles(MAX_OBSTACLES));
+            reconciler.failure().ifPresent(failure::add);
             return reconciler.hasMovedAnything();
         }
     }

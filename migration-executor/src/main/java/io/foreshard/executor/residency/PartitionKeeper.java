@@ -1,9 +1,13 @@
 package io.foreshard.executor.residency;
 
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -13,12 +17,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 
 /** While this executor is elected, it evacuates the partitions that operators have named and relieves those that are over their capacity. For one thread; blocks. */
 public final class PartitionKeeper {
 
     /** Name of the election. */
     public static final String ELECTION = "partition-keeper";
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Destinations destinations;
     private final EtcdClient etcd;
@@ -42,9 +49,10 @@ public final class PartitionKeeper {
         this.ticker = ticker;
     }
 
-    /** Returns the task that takes the next step for each such partition. */
+    /** Returns the task that takes the next step for each such partition. Each has its own pauses, so one that fails delays no other. */
     public Task task() {
-        return Task.every(ELECTION, Duration.ofSeconds(1), this::advance)
+        return Task.every(ELECTION, INTERVAL, this::advance)
+                .backingOff(Backoff.constant(INTERVAL))
                 .when(destinations::areKnown)
                 .electedBy(election)
                 .otherwise(evacuations::clear)
@@ -56,22 +64,29 @@ public final class PartitionKeeper {
         leaving.addAll(new Evacuations(etcd).handovers());
         leaving.retainAll(destinations.configuration().partitions().keySet());
         evacuations.keySet().retainAll(leaving);
+        DeferredFailure failure = new DeferredFailure();
         for (PartitionId partition : leaving) {
-            evacuations
-                    .computeIfAbsent(
-                            partition,
-                            id -> new Evacuation(destinations, etcd, migrations, this::isElected, ticker, id))
-                    .advance();
+            Evacuation evacuation = evacuations.computeIfAbsent(
+                    partition, id -> new Evacuation(destinations, etcd, migrations, this::isElected, ticker, id));
+            attempt(evacuation::advance, failure);
         }
         for (PartitionConfiguration partition :
                 destinations.configuration().partitions().values()) {
             if (partition.capacityBytes() > 0 && !leaving.contains(partition.id())) {
-                balancings
-                        .computeIfAbsent(
-                                partition.id(),
-                                id -> new Balancing(destinations, etcd, migrations, this::isElected, ticker, partition))
-                        .advance();
+                Balancing balancing = balancings.computeIfAbsent(
+                        partition.id(),
+                        id -> new Balancing(destinations, etcd, migrations, this::isElected, ticker, partition));
+                attempt(balancing::advance, failure);
             }
+        }
+        failure.throwIfAny();
+    }
+
+    private static void attempt(Task.Round step, DeferredFailure failure) throws InterruptedException {
+        try {
+            step.run();
+        } catch (StoreException | KafkaException | ControlPlaneException e) {
+            failure.add(e);
         }
     }
 

@@ -6,11 +6,12 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.store.Role;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.executor.publish.ExecutorMetrics;
 import io.foreshard.executor.run.OldCopySweeper;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Leadership;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.workflows.residency.Violation;
@@ -39,6 +40,7 @@ public final class PolicyEnforcer {
     public static final String ELECTION = "policy-enforcer";
 
     private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration LOOK_EVERY = Duration.ofMinutes(10);
 
     /** While something is left, the pause doubles with each look that moves nothing. */
@@ -60,7 +62,7 @@ public final class PolicyEnforcer {
     private final Ticker ticker;
     private final LateSidecars lateSidecars;
     private final ViolationLog log = new ViolationLog();
-    private final LimitedLog outages = LimitedLog.oncePerOutage(LOG);
+    private final DeferredFailure failure = new DeferredFailure();
     private @Nullable Set<OperatorPolicy> enforced;
     private long dueAtNanos;
     private long futileLooks;
@@ -98,9 +100,10 @@ public final class PolicyEnforcer {
         this.lateSidecars = new LateSidecars(etcd);
     }
 
-    /** Returns the task that looks for violations and has them migrated. */
+    /** Returns the task that looks for violations and has them migrated. It fails while a store cannot be read, and keeps serving the others. */
     public Task task() {
-        return Task.every(ELECTION, Duration.ofSeconds(1), this::runRound)
+        return Task.every(ELECTION, INTERVAL, this::runRound)
+                .backingOff(Backoff.constant(INTERVAL))
                 .when(() -> policies.all().get().isPresent())
                 .electedBy(election)
                 .otherwise(this::forgetFindings)
@@ -114,12 +117,15 @@ public final class PolicyEnforcer {
             dueAtNanos = ticker.nanos();
         }
         if (inForce.isPresent() && isDue(inForce.get())) {
+            failure.clear();
             enforce(inForce.get());
         }
+        failure.throwIfAny();
     }
 
     private void forgetFindings() {
         enforced = null;
+        failure.clear();
         metrics.violations(Map.of());
     }
 
@@ -164,10 +170,11 @@ public final class PolicyEnforcer {
 
     private void report(Set<OperatorPolicy> inForce, Findings found) {
         log.lines(inForce, found).forEach(LOG::info);
-        if (found.unread().isEmpty()) {
-            outages.recovered();
-        } else {
-            outages.warn("items that policies forbid may be left: {}", found.unread());
+        if (!found.unread().isEmpty()) {
+            failure.add(new StoreException(
+                    StoreException.Code.UNREACHABLE,
+                    "items that policies forbid may be left: " + found.unread(),
+                    null));
         }
         metrics.violations(ViolationLog.left(inForce, found));
     }
@@ -187,7 +194,7 @@ public final class PolicyEnforcer {
 
     /** Returns whether anything was moved. */
     private boolean migrate(Set<OperatorPolicy> inForce, List<Violation> violations) throws InterruptedException {
-        try (Reconciler reconciler = new Reconciler(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
+        try (Reconciler reconciler = Reconciler.of(destinations, etcd, demands.get(), () -> goesOn(inForce))) {
             reconciler.moveItems(
                     violations.stream().filter(Violation::isHome).toList(),
                     violation -> destinations.relocations().of(violation));
@@ -196,6 +203,7 @@ public final class PolicyEnforcer {
                 LOG.warn("items stay where a policy forbids them, so many for each reason: {}", obstacles);
             }
             reportedObstacles = obstacles;
+            reconciler.failure().ifPresent(failure::add);
             return reconciler.hasMovedAnything();
         }
     }

@@ -2,30 +2,28 @@ package io.foreshard.executor.residency;
 
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
-import io.foreshard.controlplane.shardmap.ShardMap;
-import io.foreshard.controlplane.shardmap.ShardMapChange;
-import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.DaemonThreads;
-import io.foreshard.workflows.homes.CustomerAssignments;
-import io.foreshard.workflows.homes.CustomerItems;
+import io.foreshard.runtime.DeferredFailure;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Performs one round of the moves that policies, evacuations and capacities want. It keeps to the operators' holds and pauses and to its share of the executors'
@@ -36,20 +34,64 @@ final class Reconciler implements AutoCloseable {
     /** Each changes the home of one customer at a time. */
     private static final int THREADS = 8;
 
-    private final Destinations destinations;
-    private final EtcdClient etcd;
-    private final ShardMap map;
+    private final UnaryOperator<Relocation> unlessStopped;
+    private final Customers customers;
     private final BooleanSupplier continues;
-    private final DemandedMigrations migrations;
+    private final Migrations migrations;
+    private final DeferredFailure failure = new DeferredFailure();
+    private final AtomicLong steps = new AtomicLong();
     private final Map<String, Long> obstacles = new ConcurrentHashMap<>();
     private final AtomicLong departed = new AtomicLong();
     private final AtomicLong handedOver = new AtomicLong();
 
+    /** Where customers and their items are. Thread-safe; calls block. */
+    interface Customers {
+
+        /** Returns the partition in which the customer's future items are created. */
+        PartitionId homeOf(String customer);
+
+        /** @param unread gets the failure of each table group that its store cannot serve */
+        Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread);
+
+        void handOver(Relocation.Wanted move);
+    }
+
+    /** The migrations of one round, as {@link DemandedMigrations} describes them. Thread-safe. */
+    interface Migrations extends AutoCloseable {
+
+        boolean awaitEvents() throws InterruptedException;
+
+        boolean awaitRoom(BooleanSupplier continues) throws InterruptedException;
+
+        void request(Relocation.Wanted move);
+
+        void awaitAll(BooleanSupplier continues) throws InterruptedException;
+
+        long moved();
+
+        Map<String, Long> failures();
+
+        @Override
+        void close();
+    }
+
     /** @param migrations is closed together with this */
-    Reconciler(Destinations destinations, EtcdClient etcd, DemandedMigrations migrations, BooleanSupplier continues) {
-        this.destinations = destinations;
-        this.etcd = etcd;
-        this.map = new ShardMap(etcd);
+    static Reconciler of(Destinations destinations, EtcdClient etcd, Migrations migrations, BooleanSupplier continues) {
+        return new Reconciler(
+                relocation -> destinations.relocations().unlessStopped(relocation),
+                new StoredCustomers(etcd, destinations.stores().byPartition()),
+                migrations,
+                continues);
+    }
+
+    /** @param unlessStopped applies the operators' present holds and pauses */
+    Reconciler(
+            UnaryOperator<Relocation> unlessStopped,
+            Customers customers,
+            Migrations migrations,
+            BooleanSupplier continues) {
+        this.unlessStopped = unlessStopped;
+        this.customers = customers;
         this.continues = continues;
         this.migrations = migrations;
     }
@@ -65,6 +107,7 @@ final class Reconciler implements AutoCloseable {
         }
         for (T item : items) {
             boolean unused = request(Optional.of(relocationOf.apply(item)));
+            CurrentTask.reportProgress();
         }
         migrations.awaitAll(continues);
     }
@@ -78,7 +121,7 @@ final class Reconciler implements AutoCloseable {
      */
     void moveCustomers(
             PartitionId source,
-            List<String> customers,
+            List<String> leaving,
             Function<ItemId, Optional<Relocation>> relocationOf,
             Runnable meanwhile)
             throws InterruptedException {
@@ -87,11 +130,15 @@ final class Reconciler implements AutoCloseable {
         }
         ExecutorService threads = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("reconciler"));
         try {
-            customers.forEach(customer -> threads.execute(() -> attempt(source, customer, relocationOf)));
+            leaving.forEach(customer -> threads.execute(() -> attempt(source, customer, relocationOf)));
             threads.shutdown();
             while (!threads.awaitTermination(1, TimeUnit.SECONDS)) {
+                if (steps.getAndSet(0) > 0) {
+                    CurrentTask.reportProgress();
+                }
                 meanwhile.run();
             }
+            CurrentTask.reportProgress();
             migrations.awaitAll(continues);
         } finally {
             threads.shutdownNow();
@@ -104,63 +151,41 @@ final class Reconciler implements AutoCloseable {
                 departed.incrementAndGet();
             }
         } catch (StoreException | ControlPlaneException e) {
-            note(String.valueOf(e.getMessage()));
+            fail(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        steps.incrementAndGet();
     }
 
     /** Returns whether all of the customer is on its way. */
     private boolean move(PartitionId source, String customer, Function<ItemId, Optional<Relocation>> relocationOf)
             throws InterruptedException {
         boolean complete = true;
-        if (map.homeOfCustomer(customer).partition().equals(source)) {
+        if (customers.homeOf(customer).equals(source)) {
             Optional<Relocation.Wanted> handover = relocationOf
                     .apply(new ItemId(customer, ItemId.WHOLE_CUSTOMER))
                     .flatMap(this::admit);
             handover.ifPresent(this::handOver);
             complete = handover.isPresent();
         }
-        for (ItemId item : itemsAt(source, customer)) {
+        for (ItemId item : customers.itemsAt(source, customer, this::fail)) {
             complete &= request(relocationOf.apply(item));
+            steps.incrementAndGet();
         }
         return complete;
-    }
-
-    /** The rows of a table group have no entry while they are in the partition that was adopted. */
-    private Set<ItemId> itemsAt(PartitionId source, String customer) {
-        CustomerItems items = new CustomerItems(
-                map,
-                id -> Objects.requireNonNull(destinations.stores().byPartition().get(id)));
-        Set<ItemId> found = new TreeSet<>();
-        for (ShardMapChange.OfItem one : items.map().items(customer)) {
-            one.entry()
-                    .filter(entry -> entry.home().partition().equals(source))
-                    .ifPresent(entry -> found.add(one.item()));
-        }
-        if (items.map().rule().orElseThrow().tableGroups().containsValue(source)) {
-            items.rows(customer, (rows, why) -> note(String.valueOf(why.getMessage())))
-                    .forEach((rows, home) -> {
-                        if (home.partition().equals(source)) {
-                            found.add(rows);
-                        }
-                    });
-        }
-        return found;
     }
 
     private boolean awaitEvents() throws InterruptedException {
         boolean follows = migrations.awaitEvents();
         if (!follows) {
-            note("Kafka does not answer");
+            fail(new KafkaException("Kafka does not answer"));
         }
         return follows;
     }
 
     private void handOver(Relocation.Wanted move) {
-        String id = move.trigger().idPrefix() + move.source();
-        Home unused = new CustomerAssignments(etcd, destinations.stores().byPartition())
-                .handOver(move.item().customerId(), move.target(), id);
+        customers.handOver(move);
         handedOver.incrementAndGet();
     }
 
@@ -176,12 +201,22 @@ final class Reconciler implements AutoCloseable {
 
     /** Returns the move if it can be made now, and otherwise counts its obstacle. */
     private Optional<Relocation.Wanted> admit(Relocation relocation) {
-        Relocation now = destinations.relocations().unlessStopped(relocation);
+        Relocation now = unlessStopped.apply(relocation);
         if (now instanceof Relocation.Blocked blocked) {
             note(blocked.obstacle());
             return Optional.empty();
         }
         return Optional.of((Relocation.Wanted) now);
+    }
+
+    private void fail(RuntimeException why) {
+        note(String.valueOf(why.getMessage()));
+        failure.add(why);
+    }
+
+    /** Returns the first failure of a server. It has kept no other customer from moving. */
+    Optional<RuntimeException> failure() {
+        return failure.get();
     }
 
     /** Counts a reason for which something stays. */

@@ -7,6 +7,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.migration.ParkedRecord;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import java.time.Duration;
@@ -77,6 +78,7 @@ public final class OldCopySweeper {
 
     private void runRound() throws InterruptedException {
         while (election.term().isPresent() && sweep()) {
+            CurrentTask.reportProgress();
             TimeUnit.NANOSECONDS.sleep(BUSY_PAUSE.toNanos());
         }
     }
@@ -129,6 +131,7 @@ public final class OldCopySweeper {
                 TimeUnit.NANOSECONDS.sleep(BUSY_PAUSE.toNanos());
             }
             ended += resume(source, found);
+            CurrentTask.reportProgress();
         }
         return ended;
     }

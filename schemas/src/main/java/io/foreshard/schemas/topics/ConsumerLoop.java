@@ -37,6 +37,8 @@ public final class ConsumerLoop implements Runnable {
     private final Work work;
     private volatile boolean stopped;
     private final Outage outage = new Outage();
+    private Runnable onProgress = () -> {};
+    private Runnable onFailure = () -> {};
     /** Faults of ours, each soon after the one before. */
     private int faults;
 
@@ -81,6 +83,7 @@ public final class ConsumerLoop implements Runnable {
 
     /** Records that Kafka was reached, so that the next failure is logged again. Returns whether this ends a failure that was logged. */
     public boolean markConnected() {
+        onProgress.run();
         return outage.ends();
     }
 
@@ -89,6 +92,18 @@ public final class ConsumerLoop implements Runnable {
     @SuppressWarnings("InlineMeSuggester") // the API does not depend on Error Prone's annotations
     public boolean goesOn() {
         return markConnected();
+    }
+
+    /**
+     * Runs the loop, and reports on its thread how it fares.
+     *
+     * @param onProgress is called at each {@link #markConnected}
+     * @param onFailure is called for each failure, which the loop logs itself
+     */
+    public void runObserved(Runnable onProgress, Runnable onFailure) {
+        this.onProgress = onProgress;
+        this.onFailure = onFailure;
+        run();
     }
 
     @Override
@@ -103,10 +118,12 @@ public final class ConsumerLoop implements Runnable {
             } catch (InterruptException | WakeupException e) {
                 Thread.currentThread().interrupt();
             } catch (KafkaException | SchemaUnavailableException e) {
+                onFailure.run();
                 if (outage.begins()) {
                     LOG.warn("{}: {}; retrying", settings.trouble(), MissingRight.explain(e, "Read"));
                 }
             } catch (RuntimeException e) {
+                onFailure.run();
                 pause = pauseAfterFault();
                 LOG.error("{}; restarting in {} ms", settings.trouble(), pause.toMillis(), e);
             } finally {

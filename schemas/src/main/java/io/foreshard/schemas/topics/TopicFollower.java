@@ -108,6 +108,11 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         loop.run();
     }
 
+    /** As {@link #run}; the first callback follows each poll, and the second each failure. */
+    public void runObserved(Runnable onProgress, Runnable onFailure) {
+        loop.runObserved(onProgress, onFailure);
+    }
+
     /** Ends it within a poll; any thread may call it. */
     public void stop() {
         loop.stop();
@@ -135,6 +140,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
                 handler.caughtUp();
             }
             handler.polled();
+            own.markConnected();
             if (caughtUp && !records.isEmpty() && records.count() < MAX_RECORDS_PER_POLL) {
                 own.rest(GATHERING);
             }

@@ -15,6 +15,7 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
+import io.foreshard.runtime.CurrentTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,6 +147,7 @@ public final class Evacuations {
                     .distinct()
                     .toList();
             count += found.size();
+            CurrentTask.reportProgress();
             found.stream().limit(limit - first.size()).forEach(first::add);
         }
         return new Residents(count, first);

@@ -19,6 +19,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.recovery.MapRecords;
+import io.foreshard.runtime.CurrentTask;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -173,6 +174,7 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
             Iterator<GetResponse> answers = client.await(client.readAll("the changes of the shard map", reads))
                     .getGetResponses()
                     .iterator();
+            CurrentTask.reportProgress();
             for (PagedRange range : batch) {
                 GetResponse page = answers.next();
                 page.getKvs()

@@ -4,14 +4,16 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
-import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.VisibleText;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,7 @@ final class OldCopies {
     private final PostgresPool pool;
     private final Executor forLarge;
     private final Set<ItemId> large = ConcurrentHashMap.newKeySet();
-    private final LimitedLog refusals = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
+    private final AtomicReference<@Nullable StoreException> refusal = new AtomicReference<>();
     private volatile boolean isInstalled;
 
     /** @param forLarge sets the copies of large customers aside, which may take minutes */
@@ -37,13 +39,22 @@ final class OldCopies {
         this.forLarge = forLarge;
     }
 
-    /** Sets all that are due aside. One that is refused stays in the tables, behind the fence, and is due again later. */
+    /**
+     * Sets all that are due aside. One that is refused stays in the tables, behind the fence, and is due again later.
+     *
+     * @throws StoreException after all others were tried, if a copy was refused now, or a large one since the last call
+     */
     void setAside() {
         List<ItemId> due;
         do {
             due = claim();
             due.stream().filter(item -> !large.contains(item)).forEach(this::setSmallAside);
+            CurrentTask.reportProgress();
         } while (due.size() == CLAIMED);
+        StoreException first = refusal.getAndSet(null);
+        if (first != null) {
+            throw first;
+        }
     }
 
     private List<ItemId> claim() {
@@ -88,7 +99,8 @@ final class OldCopies {
     }
 
     private void report(ItemId item, StoreException failure) {
-        refusals.warn("the old copy of {} stays in the application's tables for now: {}", item, failure.getMessage());
+        String why = "the old copy of " + VisibleText.of(item) + " is not set aside: " + failure.getMessage();
+        refusal.compareAndSet(null, new StoreException(failure.code(), why, failure));
     }
 
     /** Whether the customer has an old copy here that is set aside, or is about to be. */

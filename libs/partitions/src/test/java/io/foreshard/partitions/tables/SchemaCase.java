@@ -112,7 +112,7 @@ final class SchemaCase {
             case "aside" -> {
                 var unused = regions.run(
                         partition(words), "UPDATE foreshard_tables.old_copy SET due = now() WHERE due IS NOT NULL");
-                store(words).tables().orElseThrow().setOldCopiesAside();
+                return Move.refusal(store(words).tables().orElseThrow()::setOldCopiesAside);
             }
             case "refused" -> {
                 SQLException e = assertThrows(SQLException.class, () -> regions.run(partition(words), sql), sql);

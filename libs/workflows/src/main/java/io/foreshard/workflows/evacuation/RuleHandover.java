@@ -14,6 +14,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore.CustomerPage;
 import io.foreshard.partitions.TableCustomers;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,6 +151,7 @@ public final class RuleHandover {
                     .collect(Collectors.toMap(customer -> customer, customer -> here));
             copyHomes(store(leaving).noteHomes(byRule, here.epoch()), change);
             cursor = page.next();
+            CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END));
     }
 
@@ -162,6 +164,7 @@ public final class RuleHandover {
 
     private void copyRows(DefaultRule rule, String group, PartitionId heir, Map<String, OptionalLong> customers) {
         require(continues.getAsBoolean(), "this process has stopped");
+        CurrentTask.reportProgress();
         tables(heir).disown(group, customers.keySet(), new Home(leaving, rule.epoch()));
         Map<Long, List<ItemId>> byEpoch = new HashMap<>();
         customers.forEach((customer, epoch) -> {

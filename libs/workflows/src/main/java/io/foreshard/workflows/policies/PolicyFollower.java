@@ -13,6 +13,7 @@ import io.foreshard.controlplane.controls.PolicyRegister.Stored;
 import io.foreshard.core.policy.OperatorPolicy;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
@@ -64,6 +65,7 @@ public final class PolicyFollower implements AutoCloseable {
     private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
     private List<String> unreadable = List.of();
     private int skippedReads;
+    private boolean mirrorHasFailed;
     private Runnable afterTopicWasRead = () -> {};
 
     /** Applies the policies in a process. */
@@ -101,7 +103,7 @@ public final class PolicyFollower implements AutoCloseable {
                 .failureMeans("changes of the policies are not confirmed at present"));
         afterTopicWasRead = confirming::wake;
         supervisor.start(Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
-                .failureMeans("policies that programs publish are not read at present"));
+                .failureMeans("the topic of policies cannot be read or completed at present"));
     }
 
     /** Returns whether etcd has a receipt under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
@@ -160,6 +162,9 @@ public final class PolicyFollower implements AutoCloseable {
             }
             throw e;
         }
+        if (mirrorHasFailed) {
+            CurrentTask.reportFailure();
+        }
     }
 
     private void readTopic() {
@@ -188,6 +193,7 @@ public final class PolicyFollower implements AutoCloseable {
 
     /** An executor without the right to write has to keep reading, so a failure waits for the next whole read. */
     private void mirror(List<PolicyVersion> lacking) {
+        mirrorHasFailed = false;
         if (lacking.isEmpty()) {
             return;
         }
@@ -195,6 +201,7 @@ public final class PolicyFollower implements AutoCloseable {
             topic.publish(lacking);
             LOG.warn("the topic lacked {} policies, which were published again", lacking.size());
         } catch (KafkaException e) {
+            mirrorHasFailed = true;
             LOG.warn("the topic lacks {} policies; run 'foreshard init': {}", lacking.size(), e.getMessage());
         }
     }

@@ -7,6 +7,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.VisibleText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -116,6 +117,7 @@ public final class ViolationScan {
             ItemPage page = store.listAll(cursor, PAGE);
             page.items().forEach(listed -> judge(store, listed));
             cursor = page.next();
+            CurrentTask.reportProgress();
         } while (!cursor.equals(ItemPage.END));
     }
 

@@ -55,7 +55,7 @@ INSERT INTO posts VALUES (1, 10);
 --! commit b
 --! a
 INSERT INTO posts VALUES (2, 20, 10);
---! aside a
+--! aside a: is not set aside
 --! expect a (2,0)
 SELECT (count(*), (SELECT count(*) FROM foreshard_tables.old_row)) FROM posts;
 

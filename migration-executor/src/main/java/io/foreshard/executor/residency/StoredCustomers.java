@@ -1,0 +1,53 @@
+package io.foreshard.executor.residency;
+
+import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.controlplane.shardmap.ShardMapChange;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.relocation.Relocation;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.workflows.homes.CustomerAssignments;
+import io.foreshard.workflows.homes.CustomerItems;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Finds customers in the shard map and the stores, and hands them over. Thread-safe; calls block. */
+record StoredCustomers(EtcdClient etcd, Map<PartitionId, AsyncPartitionStore> stores) implements Reconciler.Customers {
+
+    @Override
+    public PartitionId homeOf(String customer) {
+        return new ShardMap(etcd).homeOfCustomer(customer).partition();
+    }
+
+    /** The rows of a table group have no entry while they are in the partition that was adopted. */
+    @Override
+    public Set<ItemId> itemsAt(PartitionId source, String customer, Consumer<StoreException> unread) {
+        CustomerItems items = new CustomerItems(new ShardMap(etcd), id -> Objects.requireNonNull(stores.get(id)));
+        Set<ItemId> found = new TreeSet<>();
+        for (ShardMapChange.OfItem one : items.map().items(customer)) {
+            one.entry()
+                    .filter(entry -> entry.home().partition().equals(source))
+                    .ifPresent(entry -> found.add(one.item()));
+        }
+        if (items.map().rule().orElseThrow().tableGroups().containsValue(source)) {
+            items.rows(customer, (rows, why) -> unread.accept(why)).forEach((rows, home) -> {
+                if (home.partition().equals(source)) {
+                    found.add(rows);
+                }
+            });
+        }
+        return found;
+    }
+
+    @Override
+    public void handOver(Relocation.Wanted move) {
+        String id = move.trigger().idPrefix() + move.source();
+        Home unused = new CustomerAssignments(etcd, stores).handOver(move.item().customerId(), move.target(), id);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.executor.customers;
+
+import org.jspecify.annotations.NullMarked;
