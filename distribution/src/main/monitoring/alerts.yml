@@ -186,7 +186,30 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The task {{ $labels.task }} of {{ $labels.instance }} keeps failing.'
-          runbook_url: docs/runbook.md#a-server-is-unavailable
+          runbook_url: docs/runbook.md#background-work-fails-or-hangs
+
+      - alert: ForeshardTaskHangs
+        expr: foreshard_task_progress_age_seconds and on (job, instance, task) foreshard_task_state{state="hanging"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The task {{ $labels.task }} of {{ $labels.instance }} hangs, and has made no progress for {{ $value | humanizeDuration }}.'
+          runbook_url: docs/runbook.md#background-work-fails-or-hangs
+
+      - alert: ForeshardUncaughtException
+        expr: increase(foreshard_uncaught_exceptions_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'Background work of {{ $labels.instance }} has thrown an exception that nothing has handled.'
+          runbook_url: docs/runbook.md#background-work-fails-or-hangs
+
+      # Every executor reads the same note in etcd. The gauge is NaN until it has done so.
+      - alert: ForeshardStoreWentBack
+        expr: max by (partition) (foreshard_executor_partition_gone_back == 1)
+        labels: {severity: critical}
+        annotations:
+          summary: 'The partition {{ $labels.partition }} has gone back to an earlier state, and may lack writes and moves.'
+          runbook_url: docs/runbook.md#a-store-has-lost-writes
 
   - name: foreshard-jobs
     rules:

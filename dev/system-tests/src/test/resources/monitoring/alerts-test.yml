@@ -243,7 +243,57 @@ tests:
           - exp_labels: {severity: warning, instance: one, task: recovery}
             exp_annotations:
               summary: The task recovery of one keeps failing.
-              runbook_url: docs/runbook.md#a-server-is-unavailable
+              runbook_url: docs/runbook.md#background-work-fails-or-hangs
+
+  - name: a task that hangs is reported, and one that fails or works for long is not
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_task_state{instance="one", task="recovery", state="hanging"}', values: '_x10 1x10'}
+      - {series: 'foreshard_task_progress_age_seconds{instance="one", task="recovery"}', values: '0+60x20'}
+      - {series: 'foreshard_task_state{instance="two", task="recovery", state="failing"}', values: '1x20'}
+      - {series: 'foreshard_task_progress_age_seconds{instance="two", task="recovery"}', values: '0+60x20'}
+      - {series: 'foreshard_task_state{instance="one", task="policy-enforcer", state="running"}', values: '1x20'}
+      - {series: 'foreshard_task_progress_age_seconds{instance="one", task="policy-enforcer"}', values: '300x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ForeshardTaskHangs, exp_alerts: []}
+      - eval_time: 12m
+        alertname: ForeshardTaskHangs
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: one, task: recovery}
+            exp_annotations:
+              summary: The task recovery of one hangs, and has made no progress for 12m 0s.
+              runbook_url: docs/runbook.md#background-work-fails-or-hangs
+
+  - name: a single uncaught exception is reported for a while
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_uncaught_exceptions_total{instance="one"}', values: '0x4 1x25'}
+      - {series: 'foreshard_uncaught_exceptions_total{instance="two"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ForeshardUncaughtException
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: one}
+            exp_annotations:
+              summary: Background work of one has thrown an exception that nothing has handled.
+              runbook_url: docs/runbook.md#background-work-fails-or-hangs
+      - {eval_time: 25m, alertname: ForeshardUncaughtException, exp_alerts: []}
+
+  - name: a store that has gone back is reported once, until it is reconciled
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_executor_partition_gone_back{instance="one", partition="eu-1"}', values: '0 1x5 0x5'}
+      - {series: 'foreshard_executor_partition_gone_back{instance="two", partition="eu-1"}', values: '0 1x5 0x5'}
+      - {series: 'foreshard_executor_partition_gone_back{instance="one", partition="us-1"}', values: 'NaN NaN NaN 0x9'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ForeshardStoreWentBack
+        exp_alerts:
+          - exp_labels: {severity: critical, partition: eu-1}
+            exp_annotations:
+              summary: The partition eu-1 has gone back to an earlier state, and may lack writes and moves.
+              runbook_url: docs/runbook.md#a-store-has-lost-writes
+      - {eval_time: 9m, alertname: ForeshardStoreWentBack, exp_alerts: []}
 
   - name: the only sidecar leaves service discovery
     interval: 1m
