@@ -180,6 +180,13 @@ groups:
           summary: '{{ $value }} migrations can only be continued by a newer release than that of {{ $labels.instance }}.'
           runbook_url: docs/runbook.md#a-process-is-down
 
+      - alert: ForeshardOldPause
+        expr: max(foreshard_executor_pause_age_seconds) > 6 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: 'A pause has been in force for {{ $value | humanizeDuration }}, and may have been forgotten.'
+          runbook_url: docs/runbook.md#a-pause-was-forgotten
+
       - alert: ForeshardTaskFails
         expr: increase(foreshard_task_failures_total[5m]) > 0
         for: 15m

@@ -295,6 +295,22 @@ tests:
               runbook_url: docs/runbook.md#a-store-has-lost-writes
       - {eval_time: 9m, alertname: ForeshardStoreWentBack, exp_alerts: []}
 
+  - name: a pause is reported once after six hours, until it is lifted
+    interval: 1m
+    input_series:
+      - {series: 'foreshard_executor_pause_age_seconds{instance="one"}', values: '21000+60x20 0x10'}
+      - {series: 'foreshard_executor_pause_age_seconds{instance="two"}', values: '21000+60x20 0x10'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ForeshardOldPause, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ForeshardOldPause
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A pause has been in force for 6h 5m 0s, and may have been forgotten.
+              runbook_url: docs/runbook.md#a-pause-was-forgotten
+      - {eval_time: 25m, alertname: ForeshardOldPause, exp_alerts: []}
+
   - name: the only sidecar leaves service discovery
     interval: 1m
     input_series:
