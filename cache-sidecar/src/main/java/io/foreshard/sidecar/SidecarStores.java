@@ -10,7 +10,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.ConfiguredPartitions;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.CustomerLookUps;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.Resources;
@@ -54,16 +54,9 @@ final class SidecarStores implements HomeCommands.Partitions {
             EtcdClient etcd,
             Resources resources,
             Supervisor supervisor) {
-        Topology topology = configuration.toTopology();
-        var nearestFirst = configuration.partitions().values().stream()
-                .sorted(Comparator.comparingDouble(partition -> topology.roundTripMillis(region, partition.region())))
-                .map(partition -> ConfiguredPartitions.options(configuration, partition, region))
-                .toList();
-        spellings = resources.add(new CustomerSpellings(configuration.tables().keySet(), nearestFirst));
-        lookUps = resources.add(new CustomerLookUps(configuration.tables(), nearestFirst));
         configuration.partitions().forEach((id, partition) -> {
             StoreGuard guard = resources.add(
-                    new StoreGuard(partition, ConfiguredPartitions.options(configuration, partition, region), etcd));
+                    StoreGuard.of(configuration, partition, region, PartitionOptions.Timeouts.DEFAULT, etcd));
             guard.start(supervisor);
             guards.put(id, guard);
             all.put(id, guard.store());
@@ -81,6 +74,13 @@ final class SidecarStores implements HomeCommands.Partitions {
                             partition.database(),
                             partition.tls().enabled()));
         });
+        Topology topology = configuration.toTopology();
+        var nearestFirst = configuration.partitions().values().stream()
+                .sorted(Comparator.comparingDouble(partition -> topology.roundTripMillis(region, partition.region())))
+                .map(partition -> guard(partition.id()).options())
+                .toList();
+        spellings = resources.add(new CustomerSpellings(configuration.tables().keySet(), nearestFirst));
+        lookUps = resources.add(new CustomerLookUps(configuration.tables(), nearestFirst));
     }
 
     Map<PartitionId, AsyncPartitionStore> all() {

@@ -320,7 +320,7 @@ class SidecarProcessIT {
                 Statement statement = owner.createStatement()) {
             statement.execute(tables);
         }
-        var options = ConfiguredPartitions.options(
+        var options = ConfiguredPartitions.optionsUnverified(
                 configuration, configuration.partition(EU_1).orElseThrow(), SidecarWorld.EU);
         for (var group : configuration.tables().values()) {
             try (TableGroupInstallation installation =

@@ -184,7 +184,7 @@ final class SidecarWorld implements AutoCloseable {
 
     PartitionStore store(PartitionId id) {
         ForeshardConfiguration configuration = configuration();
-        PartitionStore store = PartitionStores.open(ConfiguredPartitions.options(
+        PartitionStore store = PartitionStores.open(ConfiguredPartitions.optionsUnverified(
                 configuration, configuration.partition(id).orElseThrow(), EU));
         store.initialize(rule);
         return store;

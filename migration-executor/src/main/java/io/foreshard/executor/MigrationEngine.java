@@ -20,7 +20,6 @@ import io.foreshard.executor.run.Recovery;
 import io.foreshard.executor.run.RunSettings;
 import io.foreshard.executor.run.Stores;
 import io.foreshard.partitions.ClockWatch;
-import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Resources;
@@ -105,11 +104,7 @@ final class MigrationEngine {
         Duration connect = step.compareTo(MAX_CONNECT) < 0 ? step : MAX_CONNECT;
         var timeouts = new PartitionOptions.Timeouts(connect, step, step.plus(SOCKET_GRACE));
         return configuration.partitions().values().stream()
-                .map(partition -> new StoreGuard(
-                        partition,
-                        ConfiguredPartitions.options(configuration, partition, region)
-                                .withTimeouts(timeouts),
-                        session.client()))
+                .map(partition -> StoreGuard.of(configuration, partition, region, timeouts, session.client()))
                 .toList();
     }
 

@@ -63,7 +63,8 @@ public final class TestClient implements AutoCloseable {
                 .partitions()
                 .forEach((id, partition) -> stores.put(
                         id,
-                        PartitionStores.open(ConfiguredPartitions.options(configuration, partition, TestServers.EU))));
+                        PartitionStores.open(
+                                ConfiguredPartitions.optionsUnverified(configuration, partition, TestServers.EU))));
         etcd = EtcdClient.connect(ConfiguredEtcd.options(configuration.etcd(), TestServers.EU));
         map = new ShardMap(etcd);
         producer = new KafkaProducer<>(

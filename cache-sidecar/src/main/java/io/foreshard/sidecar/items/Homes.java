@@ -372,10 +372,14 @@ public final class Homes implements AutoCloseable {
         }
         int attempt = request.nextAttempt();
         unlessElsewhere(request, attempt, () -> {
+            Routing.Step step = routing.afterFailure(failure.code(), attempt, request.elapsedMillis());
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
+            } else if (failure.getCause() instanceof StoreGate.Closed closed
+                    && step instanceof Routing.Step.GiveUp end) {
+                giveUp(request, end.reason(), "partition " + request.home().partition() + " " + closed.getMessage());
             } else {
-                take(request, routing.afterFailure(failure.code(), attempt, request.elapsedMillis()));
+                take(request, step);
             }
         });
     }

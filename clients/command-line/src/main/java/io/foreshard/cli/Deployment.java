@@ -14,7 +14,10 @@ import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.CustomerSpellings;
+import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +44,9 @@ public final class Deployment {
 
     private @Nullable ForeshardConfiguration loaded;
 
+    /** Keeps the guards of the stores that this class opens. */
+    private @Nullable Servers guards;
+
     /** Read at the first call. */
     public ForeshardConfiguration configuration() {
         if (loaded == null) {
@@ -66,12 +72,40 @@ public final class Deployment {
         return configuration().kafka().name(topic);
     }
 
+    /** Opens a store that is verified when it is used; the caller closes it. */
     public AsyncPartitionStore store(PartitionConfiguration partition) {
-        return Servers.openStore(configuration(), partition, region());
+        return Servers.open(options(partition));
     }
 
+    /** As {@link Servers#options}. */
     public PartitionOptions options(PartitionConfiguration partition) {
-        return Servers.options(configuration(), partition, region());
+        return guards().options(partition.id());
+    }
+
+    /** As {@link Servers#optionsUnverifiedIf}. The warnings are printed when the command ends. */
+    public PartitionOptions optionsUnverifiedIf(PartitionConfiguration partition, Tolerance tolerance) {
+        return guards().optionsUnverifiedIf(partition.id(), tolerance);
+    }
+
+    /** As {@link Servers#optionsUnverified}. */
+    public PartitionOptions optionsUnverified(PartitionConfiguration partition) {
+        return guards().optionsUnverified(partition.id());
+    }
+
+    private Servers guards() {
+        if (guards == null) {
+            guards = servers();
+        }
+        return guards;
+    }
+
+    /** Ends the execution, and warns of the stores that it has used although they had not passed their examination. */
+    void finish(PrintWriter err) {
+        if (guards != null) {
+            guards.warnings().forEach(warning -> err.println("WARNING " + VisibleText.of(warning)));
+            guards.close();
+            guards = null;
+        }
     }
 
     /** The item that {@code CUSTOMER:ITEM} names. The customer of a table group gets the spelling of the shard map, so {@code 042} is 42. */
@@ -81,7 +115,7 @@ public final class Deployment {
             return given;
         }
         List<PartitionOptions> partitions = configuration().partitions().values().stream()
-                .map(this::options)
+                .map(partition -> optionsUnverifiedIf(partition, Tolerance.IF_NOT_EXAMINABLE))
                 .toList();
         try (CustomerSpellings spellings = new CustomerSpellings(Set.of(given.itemId()), partitions)) {
             return spellings.awaited(given);

@@ -29,6 +29,7 @@ public abstract class DeploymentCommand implements Callable<Integer> {
             return run();
         } finally {
             out().flush();
+            deployment.finish(err());
             err().flush();
         }
     }

@@ -31,7 +31,7 @@ public record DirectStores(EtcdClient etcd, DefaultRule rule, Map<PartitionId, P
         configuration.partitions().forEach((id, partition) -> {
             if (regions.test(partition.region())) {
                 PartitionStore store = PartitionStores.open(
-                        ConfiguredPartitions.options(configuration, partition, partition.region()));
+                        ConfiguredPartitions.optionsUnverified(configuration, partition, partition.region()));
                 stores.put(id, store);
                 store.initialize(rule);
             }

@@ -5,8 +5,11 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static java.util.Map.entry;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Files;
@@ -14,6 +17,10 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +31,36 @@ class LayeringTest {
 
     private static final String OURS = "io.foreshard.";
     private static final JavaClasses CLASSES = new ClassFileImporter().importPaths(compiledModules());
+
+    /** The classes that may use a store which has not been verified, each with its reason. */
+    private static final Map<String, String> UNVERIFIED = Map.ofEntries(
+            entry("partitions.PartitionOptions", "It makes options, and copies them with their gate."),
+            entry("partitions.ConfiguredPartitions", "It turns the configuration into options for the guards."),
+            entry("partitions.redis.CacheCheck", "A cache is no store, and has no stamp."),
+            entry("workflows.recovery.StoreGuard", "It adds the gate for a service."),
+            entry("operations.Servers", "It adds the gate for commands and the console, and offers the exceptions."),
+            entry(
+                    "cli.Deployment",
+                    "It offers the exceptions, and spells a customer's id for commands that need no etcd."),
+            entry(
+                    "operations.status.ServerChecks",
+                    "check and status examine a store themselves, and report the result."),
+            entry(
+                    "cli.setup.Checkup",
+                    "check warns of any store's settings, and init examines a store itself and may fill an empty one."),
+            entry("cli.setup.RuleSetup", "init takes the default rule from the stores if etcd has lost it."),
+            entry(
+                    "cli.recovery.ReconcileCommand",
+                    "reconcile examines the stores itself, and repairs or accepts those that are refused."),
+            entry("cli.recovery.MapRestore", "map restore is a part of reconcile."),
+            entry("cli.recovery.ExportCommand", "export --partition reads a backup, and needs no etcd."),
+            entry("cli.tables.SuggestCommand", "tables suggest reads only the catalog, before anything is set up."),
+            entry("cli.tables.OwnerCommand", "The tables' owner may lack access to etcd, and then gets a warning."),
+            entry("cli.tables.VerifyCommand", "tables verify works without etcd, and then warns."),
+            entry(
+                    "cli.tables.TablesCommand$Install",
+                    "A replacement needs its fence before reconcile can accept it, so install only warns."),
+            entry("stack.DirectStores", "Tests and measurements look into the stores as they are."));
 
     /** The benchmarks are built after this module, and may use everything. */
     private static List<Path> compiledModules() {
@@ -75,6 +112,28 @@ class LayeringTest {
                 .should()
                 .onlyDependOnClassesThat(not(resideInAPackage(OURS + ".")).or(resideInAnyPackage(allowed)))
                 .check(CLASSES);
+    }
+
+    /** Options without a gate reach whatever answers at an address. All others come from a guard, so whatever is opened with them is verified. */
+    @Test
+    void onlyTheListedClassesReachAStoreUnverified() {
+        Set<String> users = CLASSES.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(LayeringTest::makesOptionsWithoutGate)
+                .map(access -> access.getOriginOwner().getName().substring(OURS.length()))
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        assertEquals(
+                new TreeSet<>(UNVERIFIED.keySet()),
+                users,
+                "use the store or the options of Servers, Deployment or a StoreGuard, or list the class with its reason");
+    }
+
+    private static boolean makesOptionsWithoutGate(JavaAccess<?> access) {
+        String owner = access.getTargetOwner().getName();
+        boolean createsOptions = owner.equals(OURS + "partitions.PartitionOptions")
+                && Set.of("of", "<init>").contains(access.getName());
+        return createsOptions || (owner.startsWith(OURS) && access.getName().contains("Unverified"));
     }
 
     @Test

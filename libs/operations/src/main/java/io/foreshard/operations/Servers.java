@@ -5,6 +5,7 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.core.DefaultRule;
@@ -23,7 +24,8 @@ import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
-import io.foreshard.workflows.recovery.Examination;
+import io.foreshard.workflows.recovery.OnDemandGuard;
+import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,8 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -43,12 +47,14 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** The connections to the servers of one deployment. Each is made when it is first needed, and kept until {@link #close}. Thread-safe. */
+/** The connections to the servers of one deployment. Each is made when it is first needed, and kept until {@link #close}. A store is verified when
+ * it is used, except through the methods whose names say otherwise. Thread-safe. */
 public final class Servers implements AutoCloseable {
 
     /** On a busy machine, the first connection of a command takes longer than a service may wait. A slow server must not be taken for a failed one. */
@@ -63,6 +69,9 @@ public final class Servers implements AutoCloseable {
     private final Topology topology;
     private final Resources resources = new Resources();
     private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
+    private final Map<PartitionId, AsyncPartitionStore> unverifiedStores = new ConcurrentHashMap<>();
+    private final Map<GuardKey, OnDemandGuard> guards = new ConcurrentHashMap<>();
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
     private final Map<Topic, ReliableProducer> producers = new ConcurrentHashMap<>();
     private final Map<Topic, Readers> readers = new ConcurrentHashMap<>();
 
@@ -73,6 +82,9 @@ public final class Servers implements AutoCloseable {
     private volatile Map<String, PartitionId> tableGroups = Map.of();
     private @Nullable EtcdClient etcd;
     private @Nullable Admin admin;
+    private volatile @Nullable ControlPlaneException etcdFailure;
+
+    private record GuardKey(PartitionId partition, Tolerance tolerance) {}
 
     /** A consumer serves one thread at a time, so callers borrow one. */
     private record Readers(Semaphore permits, Queue<TopicReading> idle) {}
@@ -126,24 +138,39 @@ public final class Servers implements AutoCloseable {
         return admin;
     }
 
-    /** @throws OperationException if the configuration has no such partition */
+    /**
+     * Returns a store whose calls fail if it is not the one that etcd knows, or if etcd cannot be asked.
+     *
+     * @throws OperationException if the configuration has no such partition
+     */
     public AsyncPartitionStore store(PartitionId id) {
-        return stores.computeIfAbsent(id, unused -> openStores.add(openStore(configuration, partition(id), from)));
+        return stores.computeIfAbsent(id, unused -> openStores.add(open(options(id))));
     }
 
-    /** Examines every store, for a command that would otherwise work on a copy and report success. */
-    public void requireKnownStores() {
-        configuration
-                .partitions()
-                .forEach((id, partition) ->
-                        Examination.of(etcd(), partition, store(id)).requireUsable());
+    /** Returns whatever answers at the partition's address, for a caller that examines it itself. */
+    public AsyncPartitionStore openUnverified(PartitionId id) {
+        return unverifiedStores.computeIfAbsent(id, unused -> openStores.add(open(optionsUnverified(id))));
+    }
+
+    /** Asks every store, for a command that should not begin unless it can use all of them. */
+    public void requireAllStores() {
+        configuration.partitions().keySet().forEach(id -> store(id).stamps().prove());
     }
 
     /** Asks a store, which stays open until the question has ended. */
     public <T> T ask(PartitionId id, Function<AsyncPartitionStore, T> question) {
+        return whileOpen(() -> question.apply(store(id)));
+    }
+
+    /** As {@link #ask}, with the store of {@link #openUnverified}. */
+    public <T> T askUnverified(PartitionId id, Function<AsyncPartitionStore, T> question) {
+        return whileOpen(() -> question.apply(openUnverified(id)));
+    }
+
+    private <T> T whileOpen(Supplier<T> work) {
         storesInUse.readLock().lock();
         try {
-            return question.apply(store(id));
+            return work.get();
         } finally {
             storesInUse.readLock().unlock();
         }
@@ -159,6 +186,7 @@ public final class Servers implements AutoCloseable {
             openStores.close();
             openStores = resources.add(new Resources());
             stores.clear();
+            unverifiedStores.clear();
             tableGroups = rule.tableGroups();
         } finally {
             storesInUse.writeLock().unlock();
@@ -174,15 +202,49 @@ public final class Servers implements AutoCloseable {
     }
 
     /** Opens a store for an operator; the caller closes it. */
-    public static AsyncPartitionStore openStore(
-            ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
-        return PartitionStores.open(options(configuration, partition, from).withMaximumConnections(2));
+    public static AsyncPartitionStore open(PartitionOptions options) {
+        return PartitionStores.open(options.withMaximumConnections(2));
     }
 
-    /** How a command reaches a partition. */
-    public static PartitionOptions options(
-            ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
-        return ConfiguredPartitions.options(configuration, partition, from).withTimeouts(PATIENT);
+    /** Returns how to reach a partition. Whatever is opened with these options is verified as the {@link #store} is. */
+    public PartitionOptions options(PartitionId id) {
+        return optionsUnverifiedIf(id, Tolerance.NEVER);
+    }
+
+    /** As {@link #options}, but a store that is tolerated only adds to the {@link #warnings}. */
+    public PartitionOptions optionsUnverifiedIf(PartitionId id, Tolerance tolerance) {
+        Supplier<EtcdClient> client = tolerance == Tolerance.NEVER ? this::etcd : this::etcdUnlessFailed;
+        return guards.computeIfAbsent(
+                        new GuardKey(id, tolerance),
+                        unused -> resources.add(new OnDemandGuard(
+                                partition(id), optionsUnverified(id), client, tolerance, warnings::add)))
+                .options();
+    }
+
+    /** Returns how to reach whatever answers at the partition's address. */
+    public PartitionOptions optionsUnverified(PartitionId id) {
+        return ConfiguredPartitions.optionsUnverified(configuration, partition(id), from)
+                .withTimeouts(PATIENT);
+    }
+
+    /** Returns a sentence for each store that was used although it has not passed its examination. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** A command that can do without etcd waits for it once, and not for each partition. */
+    private EtcdClient etcdUnlessFailed() {
+        ControlPlaneException earlier = etcdFailure;
+        if (earlier != null) {
+            throw earlier;
+        }
+        try {
+            long unused = etcd().revision();
+            return etcd();
+        } catch (ControlPlaneException e) {
+            etcdFailure = e;
+            throw e;
+        }
     }
 
     /** Asks the cache of a region whether it works, and returns what was found. */

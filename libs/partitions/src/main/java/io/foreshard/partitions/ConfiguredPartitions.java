@@ -10,7 +10,8 @@ public final class ConfiguredPartitions {
 
     private ConfiguredPartitions() {}
 
-    public static PartitionOptions options(
+    /** These options have no {@link StoreGate}, so they reach whatever answers at the address. Guards hand out those that have one. */
+    public static PartitionOptions optionsUnverified(
             ForeshardConfiguration configuration, PartitionConfiguration partition, Region from) {
         Endpoint endpoint = partition.endpointFrom(from);
         PartitionOptions.Kind kind = switch (partition.kind()) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param maximumConnections of this process to the store, at least 1
  * @param timeouts how long to wait for what
  * @param retryWindow how long an operation is remembered at least, so how long a client may retry one
+ * @param gate every store and pool that is opened with these options passes it; if it is empty, nothing verifies the store
  */
 public record PartitionOptions(
         PartitionId id,
@@ -29,7 +30,8 @@ public record PartitionOptions(
         TlsConfiguration tls,
         int maximumConnections,
         Timeouts timeouts,
-        Duration retryWindow) {
+        Duration retryWindow,
+        Optional<StoreGate> gate) {
 
     /** Long enough for a client to give up for good, short enough to keep few operations. */
     public static final Duration DEFAULT_RETRY_WINDOW = Duration.ofMinutes(1);
@@ -71,12 +73,24 @@ public record PartitionOptions(
                 TlsConfiguration.NONE,
                 8,
                 Timeouts.DEFAULT,
-                DEFAULT_RETRY_WINDOW);
+                DEFAULT_RETRY_WINDOW,
+                Optional.empty());
     }
 
     public PartitionOptions withCredentials(Optional<String> newUser, Optional<Secret> newPassword) {
         return new PartitionOptions(
-                id, kind, host, port, database, newUser, newPassword, tls, maximumConnections, timeouts, retryWindow);
+                id,
+                kind,
+                host,
+                port,
+                database,
+                newUser,
+                newPassword,
+                tls,
+                maximumConnections,
+                timeouts,
+                retryWindow,
+                gate);
     }
 
     public PartitionOptions withAddress(String newHost, int newPort, String newDatabase) {
@@ -91,27 +105,66 @@ public record PartitionOptions(
                 tls,
                 maximumConnections,
                 timeouts,
-                retryWindow);
+                retryWindow,
+                gate);
     }
 
     public PartitionOptions withTls(TlsConfiguration newTls) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, newTls, maximumConnections, timeouts, retryWindow);
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                newTls,
+                maximumConnections,
+                timeouts,
+                retryWindow,
+                gate);
     }
 
     public PartitionOptions withMaximumConnections(int connections) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, tls, connections, timeouts, retryWindow);
+                id, kind, host, port, database, user, password, tls, connections, timeouts, retryWindow, gate);
     }
 
     public PartitionOptions withTimeouts(Timeouts newTimeouts) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, tls, maximumConnections, newTimeouts, retryWindow);
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                tls,
+                maximumConnections,
+                newTimeouts,
+                retryWindow,
+                gate);
     }
 
     public PartitionOptions withRetryWindow(Duration window) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, tls, maximumConnections, timeouts, window);
+                id, kind, host, port, database, user, password, tls, maximumConnections, timeouts, window, gate);
+    }
+
+    public PartitionOptions withGate(StoreGate newGate) {
+        return new PartitionOptions(
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                tls,
+                maximumConnections,
+                timeouts,
+                retryWindow,
+                Optional.of(newGate));
     }
 
     /** What messages call it: kind, host, port and database. */

@@ -4,9 +4,8 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.postgres.PostgresPartitionStore;
 import io.foreshard.partitions.redis.RedisPartitionStore;
 import io.foreshard.partitions.tables.TableGroupStore;
-import java.util.Optional;
 
-/** Opens the store that a partition's options name. */
+/** Opens the store that a partition's options name, behind their {@link StoreGate}. */
 public final class PartitionStores {
 
     private PartitionStores() {}
@@ -16,18 +15,9 @@ public final class PartitionStores {
      * back. Call {@link PartitionStore#initialize} before anything else.
      */
     public static AsyncPartitionStore open(PartitionOptions options) {
-        return open(options, Optional.empty());
-    }
-
-    /** Opens a store whose connections and calls all pass this gate. */
-    public static AsyncPartitionStore open(PartitionOptions options, StoreGate gate) {
-        return open(options, Optional.of(gate));
-    }
-
-    private static AsyncPartitionStore open(PartitionOptions options, Optional<StoreGate> gate) {
         return switch (options.kind()) {
-            case POSTGRES -> new PostgresPartitionStore(options, gate, TableGroupStore::new);
-            case REDIS -> new RedisPartitionStore(options, gate);
+            case POSTGRES -> new PostgresPartitionStore(options, TableGroupStore::new);
+            case REDIS -> new RedisPartitionStore(options);
         };
     }
 }

@@ -2,17 +2,25 @@ package io.foreshard.partitions;
 
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.store.StoreException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a process from using a store that it has reason to doubt. Every new connection shows its proof here, and every call passes here after it has got its
- * connection, which costs it one read of a field. The gate closes by itself, and only {@link #admit} opens it. Thread-safe.
+ * connection, which costs it one read of a field. The gate closes by itself, and only {@link #admit} opens it. It travels in the {@link PartitionOptions},
+ * so all pools of a process for one partition share it. Thread-safe.
  */
 public final class StoreGate {
 
+    private static final Closed IN_AUDIT =
+            new Closed("has restarted or was replaced, and is being compared with the shard map", false);
+
     private final PartitionOptions options;
     private final Runnable onDoubt;
+    private final @Nullable Runnable beforeUse;
+    private final List<Runnable> pools = new CopyOnWriteArrayList<>();
     private volatile @Nullable Closed closed;
     private volatile @Nullable Thread examiner;
     private volatile @Nullable StoreProof admitted;
@@ -36,8 +44,37 @@ public final class StoreGate {
 
     /** @param onDoubt is called when a new connection has closed the gate; it must not block */
     public StoreGate(PartitionOptions options, Runnable onDoubt) {
+        this(options, onDoubt, null);
+    }
+
+    private StoreGate(PartitionOptions options, Runnable onDoubt, @Nullable Runnable beforeUse) {
         this.options = options;
         this.onDoubt = onDoubt;
+        this.beforeUse = beforeUse;
+    }
+
+    /**
+     * Returns a gate for a program that has no task to examine the store. Its connections show no proof, because they may be those of the tables' owner,
+     * who need not have the right to read the stamp.
+     *
+     * @param beforeUse runs on the thread of every call before it passes; it may block, and stops the call by closing the gate or by throwing
+     */
+    public static StoreGate onDemand(PartitionOptions options, Runnable beforeUse) {
+        return new StoreGate(options, () -> {}, beforeUse);
+    }
+
+    /** Returns whether every new connection has to show its proof to {@link #observe}. */
+    public boolean observesConnections() {
+        return beforeUse == null;
+    }
+
+    /** @param evictConnections is called when a connection of any pool has reached another server that is in doubt; it must not block */
+    public void addPool(Runnable evictConnections) {
+        pools.add(evictConnections);
+    }
+
+    public void removePool(Runnable evictConnections) {
+        pools.remove(evictConnections);
     }
 
     /**
@@ -45,7 +82,15 @@ public final class StoreGate {
      *
      * @return whether it is another server than before and in doubt, so that the older connections should be given up
      */
-    public synchronized boolean observe(StoreProof proof) {
+    public boolean observe(StoreProof proof) {
+        boolean isInDoubt = closeIfInDoubt(proof);
+        if (isInDoubt) {
+            pools.forEach(Runnable::run);
+        }
+        return isInDoubt;
+    }
+
+    private synchronized boolean closeIfInDoubt(StoreProof proof) {
         if (proof.server().equals(lastServer)) {
             return false;
         }
@@ -55,7 +100,7 @@ public final class StoreGate {
             return false;
         }
         changes++;
-        closeForAudit();
+        closed = IN_AUDIT;
         onDoubt.run();
         return true;
     }
@@ -68,6 +113,9 @@ public final class StoreGate {
 
     /** @throws StoreException if the gate is closed, and this is not the thread that examines the store */
     public void requireOpen() {
+        if (beforeUse != null) {
+            beforeUse.run();
+        }
         Closed reason = closed;
         if (reason != null && !Thread.currentThread().equals(examiner)) {
             throw options.failure(
@@ -87,8 +135,21 @@ public final class StoreGate {
         }
     }
 
+    /** Keeps the reason for which an earlier audit could not end. */
     public synchronized void closeForAudit() {
-        closed = new Closed("has restarted or was replaced, and is being compared with the shard map", false);
+        Closed reason = closed;
+        if (reason == null || reason.needsOperator) {
+            closed = IN_AUDIT;
+        }
+    }
+
+    /**
+     * Closes the gate for an audit that cannot end at present. Callers may still try again.
+     *
+     * @param why continues a sentence that begins with the partition
+     */
+    public synchronized void delay(String why) {
+        closed = new Closed(why, false);
     }
 
     /** @param why continues a sentence that begins with the partition */

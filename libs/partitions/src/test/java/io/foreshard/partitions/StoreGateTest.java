@@ -10,6 +10,8 @@ import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
 import io.foreshard.core.store.StoreException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,21 @@ class StoreGateTest {
                 assertThrows(StoreException.class, gate::requireOpen).code());
         gate.admit(proof("second", "second", 5), gate.changes());
         assertTrue(gate.closed().isEmpty());
+    }
+
+    @Test
+    void allPoolsGiveUpTheirConnectionsWhenOneReachesAnotherServer() {
+        List<String> evicted = new ArrayList<>();
+        Runnable closedPool = () -> evicted.add("closed");
+        gate.addPool(() -> evicted.add("store"));
+        gate.addPool(() -> evicted.add("look-ups"));
+        gate.addPool(closedPool);
+        gate.removePool(closedPool);
+
+        gate.observe(proof("first", "first", 5));
+        gate.observe(proof("second", "first", 5));
+
+        assertEquals(List.of("store", "look-ups"), evicted);
     }
 
     @Test

@@ -52,7 +52,7 @@ final class ErasureRun {
     ErasurePlan plan() {
         configuration.caches().values().forEach(servers::askCache);
         topics.requireAll();
-        servers.requireKnownStores();
+        servers.requireAllStores();
         return ErasurePlan.of(customer, servers.etcd(), stores);
     }
 

@@ -13,7 +13,9 @@ import io.foreshard.controlplane.homes.Evacuations.Progress;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.evacuation.Removal;
 import java.time.Duration;
@@ -81,7 +83,11 @@ public final class DrainCommand extends DeploymentCommand {
                     ? new PartitionId(partition)
                     : Deployment.known(deployment.configuration(), partition);
             if (evacuate) {
-                return evacuate(client, id);
+                try (AsyncPartitionStore store = deployment.store(
+                        deployment.configuration().partition(id).orElseThrow())) {
+                    requireNotRefused(store);
+                    return evacuate(client, store);
+                }
             }
             if (end) {
                 keys.endDrain(id);
@@ -97,7 +103,20 @@ public final class DrainCommand extends DeploymentCommand {
         }
     }
 
-    private int evacuate(EtcdClient client, PartitionId id) throws InterruptedException {
+    /** The store is not needed before the evacuation ends, which may take hours. A refusal should not wait for that, but an outage may be over by then. */
+    private void requireNotRefused(AsyncPartitionStore store) {
+        try {
+            var unused = store.stamps().prove();
+        } catch (StoreException e) {
+            if (e.getCause() instanceof StoreGate.Closed) {
+                throw e;
+            }
+            err().println("WARNING " + VisibleText.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private int evacuate(EtcdClient client, AsyncPartitionStore store) throws InterruptedException {
+        PartitionId id = store.id();
         ControlKeys keys = new ControlKeys(client, author.author().name());
         OperatorControls controls = keys.read();
         if (!controls.evacuating().contains(id)) {
@@ -107,10 +126,7 @@ public final class DrainCommand extends DeploymentCommand {
         }
         print("evacuating " + id + "; the executors continue if you interrupt this, until: foreshard drain " + id
                 + " --end");
-        try (AsyncPartitionStore store =
-                deployment.store(deployment.configuration().partition(id).orElseThrow())) {
-            return follow(client, store);
-        }
+        return follow(client, store);
     }
 
     /** An evacuation that cannot end would still take the partition out of the default rule. */

@@ -76,15 +76,13 @@ public final class ExportCommand extends DeploymentCommand {
         ForeshardConfiguration configuration = servers.configuration();
         Optional<String> only = Optional.ofNullable(customer);
         if (partition == null) {
-            servers.requireKnownStores();
+            servers.requireAllStores();
             return new Export(
-                    Maps.transformValues(configuration.partitions(), deployment::options),
+                    Maps.toMap(configuration.partitions().keySet(), servers::options),
                     new Export.Selection(Optional.of(servers.etcd()), only, false),
                     report);
         }
-        PartitionOptions own = deployment.options(configuration
-                .partition(Deployment.known(configuration, partition))
-                .orElseThrow());
+        PartitionOptions own = servers.optionsUnverified(Deployment.known(configuration, partition));
         PartitionOptions side = own.withAddress(
                 Objects.requireNonNullElse(host, own.host()),
                 Objects.requireNonNullElse(port, own.port()),

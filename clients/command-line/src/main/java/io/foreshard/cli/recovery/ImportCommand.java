@@ -63,7 +63,7 @@ public final class ImportCommand extends DeploymentCommand {
                 throw new CommandFailure(
                         "nothing was imported: install and adopt the table groups " + manifest.groups() + " first");
             }
-            servers.requireKnownStores();
+            servers.requireAllStores();
             if (manifest.failures() > 0) {
                 report.failed(
                         folder.toString(),
@@ -73,7 +73,7 @@ public final class ImportCommand extends DeploymentCommand {
             Import load = new Import(folder, manifest, settings, servers.etcd(), report);
             load.loadKeys();
             for (String group : manifest.groups()) {
-                loadRows(load, group, report);
+                loadRows(servers, load, group, report);
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()), e);
@@ -82,17 +82,13 @@ public final class ImportCommand extends DeploymentCommand {
     }
 
     /** An earlier run may have ended between the rows and the sequences, so skipped customers count too. */
-    private void loadRows(Import load, String group, TransferReport report) throws IOException {
+    private void loadRows(Servers servers, Import load, String group, TransferReport report) throws IOException {
         ForeshardConfiguration configuration = deployment.configuration();
         long before = report.rowsAndSkips();
-        load.loadRows(
-                group,
-                id -> deployment.options(configuration
-                        .partition(Deployment.known(configuration, id.name()))
-                        .orElseThrow()));
+        load.loadRows(group, id -> servers.options(Deployment.known(configuration, id.name())));
         if (report.rowsAndSkips() > before) {
             owner.advanceSequences(
-                    deployment,
+                    new TableOwner.Access(configuration, partition -> servers.options(partition.id())),
                     group,
                     configuration.partitions().keySet(),
                     configuration.partitions().keySet(),

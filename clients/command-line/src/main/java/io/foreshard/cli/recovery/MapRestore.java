@@ -21,7 +21,7 @@ public final class MapRestore {
             Reconcile reconcile = new Reconcile(
                     servers.configuration(),
                     servers.etcd(),
-                    Maps.toMap(partitions, servers::store),
+                    Maps.toMap(partitions, servers::openUnverified),
                     Set.of(),
                     Set.of());
             reconcile.compare(ReconcileReport.silent(err));

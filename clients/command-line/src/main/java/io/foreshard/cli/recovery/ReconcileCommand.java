@@ -75,7 +75,7 @@ public final class ReconcileCommand extends DeploymentCommand {
             Set<PartitionId> gone = lost.stream().map(PartitionId::new).collect(Collectors.toSet());
             gone.forEach(partition -> requireSilent(servers, partition));
             Map<PartitionId, AsyncPartitionStore> stores = Maps.toMap(
-                    Sets.difference(servers.configuration().partitions().keySet(), gone), servers::store);
+                    Sets.difference(servers.configuration().partitions().keySet(), gone), servers::openUnverified);
             if (stores.isEmpty()) {
                 throw wrongUse("--lost leaves no partition");
             }
@@ -105,7 +105,11 @@ public final class ReconcileCommand extends DeploymentCommand {
     private static void requireSilent(Servers servers, PartitionId partition) {
         try {
             if (servers.configuration().partition(partition).isPresent()
-                    && servers.store(partition).stamps().prove().partition().isPresent()) {
+                    && servers.openUnverified(partition)
+                            .stamps()
+                            .prove()
+                            .partition()
+                            .isPresent()) {
                 throw new CommandFailure("partition " + partition
                         + " answers, so it is not lost; shut it down, or empty it with foreshard drain --evacuate");
             }
@@ -168,10 +172,10 @@ public final class ReconcileCommand extends DeploymentCommand {
         }
         reconcile.spreadRule();
         if (!Collections.disjoint(behind, partitions)) {
+            var access = new TableOwner.Access(deployment.configuration(), deployment::optionsUnverified);
             reconcile
                     .tableGroups()
-                    .forEach(group ->
-                            owner.advanceSequences(deployment, group, partitions, behind, LOST_NUMBERS, out()));
+                    .forEach(group -> owner.advanceSequences(access, group, partitions, behind, LOST_NUMBERS, out()));
         }
         reconcile.confirmStores();
         lost.forEach(

@@ -101,7 +101,7 @@ public abstract class Checkup extends DeploymentCommand {
                     "partition " + partition.id(),
                     () -> create
                             ? initialize(partition, setup, checks)
-                            : check(partition, servers.store(partition.id()), checks));
+                            : check(partition, servers.openUnverified(partition.id()), checks));
         }
         configuration.caches().forEach((region, cache) -> attempt("cache of " + region, () -> servers.askCache(cache)));
     }
@@ -176,7 +176,7 @@ public abstract class Checkup extends DeploymentCommand {
         if (rule == null) {
             throw new CommandFailure("not initialized: etcd gave no rule");
         }
-        AsyncPartitionStore store = setup.servers().store(partition.id());
+        AsyncPartitionStore store = setup.servers().openUnverified(partition.id());
         Examination examination = Examination.of(setup.servers().etcd(), partition, store);
         if (examination.proof().partition().isPresent()) {
             examination.requireUsable();

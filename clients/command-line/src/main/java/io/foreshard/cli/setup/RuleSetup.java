@@ -36,7 +36,7 @@ record RuleSetup(Servers servers, PrintWriter out) {
         List<String> failures = new ArrayList<>();
         for (PartitionId partition : partitions) {
             try {
-                servers.store(partition).heldRule().ifPresent(held::add);
+                servers.openUnverified(partition).heldRule().ifPresent(held::add);
             } catch (StoreException e) {
                 failures.add(String.valueOf(e.getMessage()));
             }

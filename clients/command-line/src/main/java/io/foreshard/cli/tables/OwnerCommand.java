@@ -6,11 +6,13 @@ import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding;
 import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -34,8 +36,13 @@ abstract class OwnerCommand extends DeploymentCommand {
     }
 
     void withPartitions(Consumer<Map<PartitionId, TableGroupInstallation>> work) {
-        owner.withPartitions(
-                deployment, group, deployment.configuration().partitions().keySet(), work);
+        var access = new TableOwner.Access(deployment.configuration(), this::options);
+        owner.withPartitions(access, group, access.configuration().partitions().keySet(), work);
+    }
+
+    /** The owner of the tables may have no access to etcd, and no password of the partition's own role. */
+    PartitionOptions options(PartitionConfiguration partition) {
+        return deployment.optionsUnverifiedIf(partition, Tolerance.IF_NOT_EXAMINABLE);
     }
 
     String groupName() {

@@ -54,7 +54,7 @@ final class SuggestCommand extends DeploymentCommand {
                 Optional.ofNullable(partition).map(name -> Deployment.known(configuration, name));
         List<PartitionOptions> candidates = OwnerCommand.partitions(configuration).stream()
                 .filter(one -> wanted.isEmpty() || wanted.get().equals(one.id()))
-                .map(deployment::options)
+                .map(deployment::optionsUnverified)
                 .toList();
         if (candidates.isEmpty()) {
             throw new CommandFailure("table groups need a partition of kind postgres");

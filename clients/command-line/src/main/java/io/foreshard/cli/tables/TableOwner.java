@@ -3,7 +3,6 @@ package io.foreshard.cli.tables;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.foreshard.cli.CommandFailure;
-import io.foreshard.cli.Deployment;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.PartitionConfiguration;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,19 +48,23 @@ public final class TableOwner {
                     "File that contains the password of --user, or a folder with such a file for each partition, named as that")
     private @Nullable Path passwordFile;
 
+    /** The partitions of a deployment, and the options with which a command reaches each. */
+    public record Access(
+            ForeshardConfiguration configuration, Function<PartitionConfiguration, PartitionOptions> options) {}
+
     void withPartitions(
-            Deployment deployment,
+            Access access,
             String group,
             Set<PartitionId> among,
             Consumer<Map<PartitionId, TableGroupInstallation>> work) {
-        ForeshardConfiguration configuration = deployment.configuration();
+        ForeshardConfiguration configuration = access.configuration();
         TableGroupConfiguration tables =
                 withOtherGroupsStaying(configuration, OwnerCommand.group(configuration, group));
         Map<PartitionId, TableGroupInstallation> all = new LinkedHashMap<>();
         try {
             for (PartitionConfiguration partition :
                     Iterables.filter(OwnerCommand.partitions(configuration), one -> among.contains(one.id()))) {
-                PartitionOptions options = deployment.options(partition);
+                PartitionOptions options = access.options().apply(partition);
                 PartitionOptions asOwner = user == null
                         ? options
                         : options.withCredentials(Optional.of(user), password(passwordFile, partition.id()));
@@ -80,7 +84,7 @@ public final class TableOwner {
      * @throws CommandFailure if the role may not do that
      */
     public void advanceSequences(
-            Deployment deployment,
+            Access access,
             String group,
             Set<PartitionId> among,
             Set<PartitionId> behind,
@@ -88,7 +92,7 @@ public final class TableOwner {
             PrintWriter out) {
         try {
             withPartitions(
-                    deployment,
+                    access,
                     group,
                     among,
                     partitions -> SequenceCatchUp.advance(partitions, behind, headroom)

@@ -4,6 +4,7 @@ import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CommandGroup;
 import io.foreshard.cli.Deployment;
 import io.foreshard.cli.moves.SignUpCommand;
+import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.homes.Evacuations;
@@ -11,9 +12,11 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.BusyRetry;
+import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +122,12 @@ public final class TablesCommand extends CommandGroup {
     static final class Install extends Installing {
         @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
         private boolean dryRun;
+
+        /** A store that is to replace a partition needs its fence before {@code reconcile} can accept it. */
+        @Override
+        PartitionOptions options(PartitionConfiguration partition) {
+            return deployment.optionsUnverifiedIf(partition, Tolerance.IF_NOT_ACCEPTED);
+        }
 
         @Override
         protected int run() {

@@ -9,6 +9,7 @@ import io.foreshard.partitions.tables.CustomerVerification;
 import io.foreshard.partitions.tables.CustomerVerification.Report;
 import io.foreshard.partitions.tables.CustomerVerification.Standing;
 import io.foreshard.partitions.tables.CustomerVerification.TableRows;
+import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -30,7 +31,7 @@ final class VerifyCommand extends DeploymentCommand {
     protected int run() {
         ForeshardConfiguration configuration = deployment.configuration();
         List<PartitionOptions> partitions = OwnerCommand.partitions(configuration).stream()
-                .map(partition -> deployment.options(partition))
+                .map(partition -> deployment.optionsUnverifiedIf(partition, Tolerance.IF_NOT_EXAMINABLE))
                 .toList();
         boolean clear = true;
         boolean found = false;

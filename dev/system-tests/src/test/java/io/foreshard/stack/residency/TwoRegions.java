@@ -185,7 +185,7 @@ final class TwoRegions implements AutoCloseable {
     /** The store itself, as no sidecar restricts it. */
     PartitionStore store(PartitionId id, EtcdClient client) {
         ForeshardConfiguration configuration = configuration();
-        PartitionStore store = PartitionStores.open(ConfiguredPartitions.options(
+        PartitionStore store = PartitionStores.open(ConfiguredPartitions.optionsUnverified(
                 configuration, configuration.partition(id).orElseThrow(), new Region("eu-west")));
         store.initialize(new ShardMap(client).rule().orElseThrow());
         return store;

@@ -124,7 +124,7 @@ public final class ServerChecks {
 
     /** Requires that the store is the known one, and has lost no move. */
     public String partition(PartitionConfiguration partition) {
-        return servers.ask(partition.id(), store -> {
+        return servers.askUnverified(partition.id(), store -> {
             boolean isCompared = unlessEtcdFails(() -> {
                         requireTrusted(partition, store);
                         return Optional.of(true);

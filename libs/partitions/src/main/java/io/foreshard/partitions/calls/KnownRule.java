@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class KnownRule {
 
     private final PartitionOptions options;
-    private final Optional<StoreGate> gate;
+
     private final Supplier<DefaultRule> reader;
     private volatile @Nullable DefaultRule known;
 
     /** @param reader asks the store */
-    public KnownRule(PartitionOptions options, Optional<StoreGate> gate, Supplier<DefaultRule> reader) {
-        this.gate = gate;
+    public KnownRule(PartitionOptions options, Supplier<DefaultRule> reader) {
+
         this.options = options;
         this.reader = reader;
     }
@@ -41,7 +41,7 @@ public final class KnownRule {
     public DefaultRule get() {
         DefaultRule rule = known;
         if (rule == null) {
-            gate.ifPresent(StoreGate::requireOpen); // that is the better explanation
+            options.gate().ifPresent(StoreGate::requireOpen); // that is the better explanation
 
             throw options.failure(Code.UNREACHABLE, "was not reached yet since this process started", null);
         }

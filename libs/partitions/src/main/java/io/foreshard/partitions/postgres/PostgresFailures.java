@@ -112,6 +112,11 @@ public final class PostgresFailures {
         return isConnectionFailure(rootState(failure));
     }
 
+    /** Returns whether the store has failed because its server takes no writes. */
+    public static boolean isReadOnly(StoreException failure) {
+        return failure.getCause() instanceof SQLException cause && isReadOnly(cause);
+    }
+
     static boolean isReadOnly(SQLException failure) {
         return READ_ONLY.equals(rootState(failure));
     }

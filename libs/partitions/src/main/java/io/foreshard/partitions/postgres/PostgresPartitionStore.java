@@ -25,7 +25,6 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
-import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.KnownRule;
 import java.time.InstantSource;
@@ -68,17 +67,15 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
      *
      * @param rows opens what keeps the items of table groups
      */
-    public PostgresPartitionStore(
-            PartitionOptions options,
-            Optional<StoreGate> gate,
-            BiFunction<PartitionOptions, PostgresPool, RowItems> rows) {
+    public PostgresPartitionStore(PartitionOptions options, BiFunction<PartitionOptions, PostgresPool, RowItems> rows) {
+
         this.options = options;
-        this.pool = new PostgresPool(options, gate);
+        this.pool = new PostgresPool(options);
         this.reads = new PostgresReads(options.id());
         this.writes = new PostgresWrites(options.id());
         this.commands = new PostgresCommands(options, pool, reads);
         this.rows = rows.apply(options, pool);
-        this.rule = new KnownRule(options, gate, () -> pool.read(PostgresSchema::rule));
+        this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
         this.standbys = new Standbys(options, () -> pool.read(PostgresStandbys::progress), InstantSource.system());
     }
 

@@ -18,10 +18,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.postgresql.PGConnection;
 
-/** Connections to one PostgreSQL, and one statement on one of them. Thread-safe. */
+/** Connections to one PostgreSQL, and one statement on one of them. None is lent while the gate of its options is closed. Thread-safe. */
 public final class PostgresPool implements AutoCloseable {
 
     /**
@@ -62,26 +61,25 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     private final PartitionOptions options;
-    private final Optional<StoreGate> gate;
+
     private final ProvenConnections connections;
     private final HikariDataSource pool;
+    private final Runnable evictConnections;
 
     public PostgresPool(PartitionOptions options) {
-        this(options, Optional.empty());
-    }
 
-    PostgresPool(PartitionOptions options, Optional<StoreGate> gate) {
         this.options = options;
-        this.gate = gate;
+
         if (System.getProperty(ALIVE_BYPASS) == null) {
             System.setProperty(ALIVE_BYPASS, Long.toString(ALIVE_BYPASS_WINDOW.toMillis()));
         }
         HikariConfig configuration = configuration(options);
-        this.connections = new ProvenConnections(
-                options, configuration.getJdbcUrl(), configuration.getDataSourceProperties(), gate);
+        this.connections =
+                new ProvenConnections(options, configuration.getJdbcUrl(), configuration.getDataSourceProperties());
         configuration.setDataSource(connections);
         this.pool = new HikariDataSource(configuration);
-        connections.onOtherServer(pool.getHikariPoolMXBean()::softEvictConnections);
+        this.evictConnections = pool.getHikariPoolMXBean()::softEvictConnections;
+        options.gate().ifPresent(gate -> gate.addPool(evictConnections));
     }
 
     /** Reads, on a second connection if the first is dead. */
@@ -180,6 +178,7 @@ public final class PostgresPool implements AutoCloseable {
 
     @Override
     public void close() {
+        options.gate().ifPresent(gate -> gate.removePool(evictConnections));
         pool.close();
     }
 
@@ -243,7 +242,7 @@ public final class PostgresPool implements AutoCloseable {
     /** Opening this very connection may have closed the gate. */
     private Connection passed(Connection connection) throws SQLException {
         try {
-            gate.ifPresent(StoreGate::requireOpen);
+            options.gate().ifPresent(StoreGate::requireOpen);
             return connection;
         } catch (StoreException e) {
             connection.close();

@@ -17,18 +17,11 @@ final class ProvenConnections extends PGSimpleDataSource {
     private final PartitionOptions options;
     private final String url;
     private final Properties settings;
-    private final Optional<StoreGate> gate;
-    private volatile Runnable onOtherServer = () -> {};
 
-    ProvenConnections(PartitionOptions options, String url, Properties settings, Optional<StoreGate> gate) {
+    ProvenConnections(PartitionOptions options, String url, Properties settings) {
         this.options = options;
         this.url = url;
         this.settings = settings;
-        this.gate = gate;
-    }
-
-    void onOtherServer(Runnable listener) {
-        onOtherServer = listener;
     }
 
     @Override
@@ -45,8 +38,9 @@ final class ProvenConnections extends PGSimpleDataSource {
         options.password().ifPresent(password -> properties.setProperty("password", password.value()));
         Connection connection = DriverManager.getConnection(url, properties);
         try {
-            if (gate.isPresent() && gate.get().observe(PostgresStamps.proofOf(connection))) {
-                onOtherServer.run();
+            Optional<StoreGate> gate = options.gate().filter(StoreGate::observesConnections);
+            if (gate.isPresent()) {
+                gate.get().observe(PostgresStamps.proofOf(connection));
             }
             return connection;
         } catch (SQLException | RuntimeException e) {

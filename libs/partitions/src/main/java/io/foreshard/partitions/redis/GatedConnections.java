@@ -34,7 +34,7 @@ final class GatedConnections extends PooledConnectionProvider {
     public Connection getConnection() {
         Connection connection = super.getConnection();
         try {
-            if (!proven.contains(connection)) {
+            if (gate.observesConnections() && !proven.contains(connection)) {
                 prove(connection);
             }
             gate.requireOpen();

@@ -10,7 +10,6 @@ import io.foreshard.partitions.tls.TlsSockets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +39,7 @@ final class RedisConnections implements AutoCloseable {
     /** @param reads whether it has no effect */
     private record Call(RedisScripts script, Arguments arguments, boolean reads) {}
 
-    RedisConnections(PartitionOptions options, Optional<StoreGate> gate) {
+    RedisConnections(PartitionOptions options) {
         this.options = options;
         int connections = options.maximumConnections() / 2;
         this.shared =
@@ -51,7 +50,7 @@ final class RedisConnections implements AutoCloseable {
                 connections,
                 calls -> calls.stream().map(this::run).toList(),
                 options::overloaded);
-        this.client = gate.map(given -> gatedClient(options, given)).orElseGet(() -> client(options));
+        this.client = options.gate().map(given -> gatedClient(options, given)).orElseGet(() -> client(options));
     }
 
     private static RedisClient gatedClient(PartitionOptions options, StoreGate gate) {

@@ -24,7 +24,6 @@ import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
-import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
@@ -67,12 +66,12 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private final Standbys standbys;
 
     /** Opens no connection yet: a store that is down is reported by the first operation. */
-    public RedisPartitionStore(PartitionOptions options, Optional<StoreGate> gate) {
+    public RedisPartitionStore(PartitionOptions options) {
         this.options = options;
-        this.connections = new RedisConnections(options, gate);
+        this.connections = new RedisConnections(options);
         this.answers = new RedisAnswers(options);
         this.rule = new KnownRule(
-                options, gate, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
+                options, () -> answers.rule(connections.read(RedisScripts.READ, reading("", 0, ANY_SIZE))));
         this.standbys = new Standbys(options, () -> connections.ask(RedisReplicas::progress), InstantSource.system());
     }
 

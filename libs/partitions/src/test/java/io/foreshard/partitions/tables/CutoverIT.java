@@ -45,8 +45,8 @@ class CutoverIT {
     CutoverIT() throws SQLException, IOException {}
 
     private AsyncPartitionStore open(PartitionId id) {
-        var store = new PostgresPartitionStore(
-                shops.options(id, "mover").withMaximumConnections(2), Optional.empty(), (options, pool) -> {
+        var store =
+                new PostgresPartitionStore(shops.options(id, "mover").withMaximumConnections(2), (options, pool) -> {
                     pools.add(pool);
                     return new TableGroupStore(options, pool);
                 });

@@ -1,23 +1,27 @@
 package io.foreshard.workflows.recovery;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Region;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.Trust;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.StoreGate;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,32 +32,64 @@ public final class StoreGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
 
     /** A new connection causes a look immediately. This interval is for a store that goes back while its connections stay open. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(3);
+    static final Duration LOOK_EVERY = Duration.ofSeconds(3);
 
     private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     /** After this many failed readings in a row, the process goes by what it has seen itself. */
     private static final int PATIENCE_WITH_ETCD = 2;
 
+    private static final String READ_ONLY =
+            "has restarted and is read-only; even reads have to wait until it can take a new stamp, so make it writable";
+
     private final PartitionConfiguration partition;
-    private final EtcdClient etcd;
     private final StoreGate gate;
-    private final AsyncPartitionStore store;
+    private final PartitionOptions options;
+    private final StoreExaminer examiner;
+    private final InstantSource clock;
     private volatile @Nullable RunningTask task;
     private volatile @Nullable Trust trust;
     private volatile int etcdFailures;
 
     /** Asks nothing yet. */
     public StoreGuard(PartitionConfiguration partition, PartitionOptions options, EtcdClient etcd) {
+        this(partition, options, gated -> new EtcdStoreExaminer(partition, gated, () -> etcd), InstantSource.system());
+    }
+
+    StoreGuard(
+            PartitionConfiguration partition,
+            PartitionOptions options,
+            Function<PartitionOptions, StoreExaminer> examiner,
+            InstantSource clock) {
         this.partition = partition;
-        this.etcd = etcd;
+        this.clock = clock;
         this.gate = new StoreGate(options, this::wake);
-        this.store = PartitionStores.open(options, gate);
+        this.options = options.withGate(gate);
+        this.examiner = examiner.apply(this.options);
+    }
+
+    /** Guards a partition as a service in this region reaches it. */
+    public static StoreGuard of(
+            ForeshardConfiguration configuration,
+            PartitionConfiguration partition,
+            Region from,
+            PartitionOptions.Timeouts timeouts,
+            EtcdClient etcd) {
+        return new StoreGuard(
+                partition,
+                ConfiguredPartitions.optionsUnverified(configuration, partition, from)
+                        .withTimeouts(timeouts),
+                etcd);
+    }
+
+    /** Further pools that are opened with these share the gate of the {@link #store}. */
+    public PartitionOptions options() {
+        return options;
     }
 
     /** Its calls fail while the store is in doubt. */
     public AsyncPartitionStore store() {
-        return store;
+        return examiner.store();
     }
 
     PartitionConfiguration partition() {
@@ -61,34 +97,31 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     public void start(Supervisor supervisor) {
-        task = supervisor.start(Task.every("store-guard-" + store.id(), LOOK_EVERY, this::runRound)
+        task = supervisor.start(Task.every("store-guard-" + partition.id(), LOOK_EVERY, this::runRound)
                 .backingOff(RETRIES)
-                .failureMeans("partition '" + store.id() + "' is not used at present"));
+                .failureMeans("partition '" + partition.id() + "' is not verified at present"));
     }
 
     private void wake() {
         Optional.ofNullable(task).ifPresent(RunningTask::wake);
     }
 
-    /** Other tasks report an outage. This one fails only while it keeps the store closed. */
-    private void runRound() {
-        try {
-            look();
-        } catch (StoreException | ControlPlaneException e) {
-            if (gate.closed().isPresent()) {
-                throw e;
-            }
-            LOG.debug("partition {} cannot be examined", store.id(), e);
-        }
+    /** Fails while the store is closed, and also while it cannot be examined, because nothing would then notice that it has gone back. */
+    void runRound() {
+        look();
         gate.requireOpen();
     }
 
     /** Initializes the store. It is examined first unless etcd is away, because the store of another deployment must not get this one's rule. */
     public void initialize(DefaultRule rule) {
         if (trust == null && etcdFailures == 0) {
-            look();
+            try {
+                look();
+            } catch (ControlPlaneException e) {
+                LOG.debug("partition {} is initialized without etcd; the guard's task reports that", partition.id(), e);
+            }
         }
-        store.initialize(rule);
+        store().initialize(rule);
     }
 
     private synchronized void look() {
@@ -96,11 +129,10 @@ public final class StoreGuard implements AutoCloseable {
             long changes = gate.changes();
             Examination examination;
             try {
-                examination = Examination.of(etcd, partition, store);
+                examination = examiner.examine();
             } catch (ControlPlaneException e) {
-                LOG.debug("partition {} cannot be compared with etcd", store.id(), e);
                 goWithoutEtcd(changes);
-                return;
+                throw e;
             }
             etcdFailures = 0;
             decide(examination.trust().needsAudit() ? audited(examination) : examination, changes);
@@ -110,17 +142,28 @@ public final class StoreGuard implements AutoCloseable {
     private Examination audited(Examination before) {
         trust = before.trust();
         gate.closeForAudit();
-        long corrections = Auditor.fence(etcd, store, before);
+        try {
+            fence(before);
+            examiner.stamp(before, clock.instant());
+        } catch (StoreException e) {
+            if (PostgresFailures.isReadOnly(e)) {
+                gate.delay(READ_ONLY);
+            }
+            throw e;
+        }
+        // Another process may have been faster, which this examination shows.
+        return examiner.examine();
+    }
+
+    private void fence(Examination before) {
+        long corrections = examiner.fence(before);
         if (corrections > 0) {
             LOG.error(
                     "partition {} has gone back and has missed moves; {} of its records were corrected, and the customers in doubt are refused"
                             + " until 'foreshard reconcile --repair' is run",
-                    store.id(),
+                    partition.id(),
                     corrections);
         }
-        // Another process may have been faster, which the next examination shows.
-        var unused = before.stamp(store, before.known(), Instant.now());
-        return Examination.of(etcd, partition, store);
     }
 
     private void decide(Examination examination, long changes) {
@@ -137,9 +180,10 @@ public final class StoreGuard implements AutoCloseable {
         boolean awaitsAudit =
                 gate.closed().filter(closed -> !closed.needsOperator()).isPresent();
         if (awaitsAudit && failures == PATIENCE_WITH_ETCD && trust != Trust.BEHIND) {
-            StoreProof proof = store.stamps().prove();
+            StoreProof proof = examiner.prove();
             if (gate.isPlausible(proof)) {
-                LOG.warn("partition {} has restarted, and is used unchecked while etcd does not answer", store.id());
+                LOG.warn(
+                        "partition {} has restarted, and is used unchecked while etcd does not answer", partition.id());
                 gate.admit(proof, changes);
             }
         }
@@ -167,6 +211,6 @@ public final class StoreGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        store.close();
+        examiner.close();
     }
 }
