@@ -1,5 +1,6 @@
 package io.foreshard.stack.residency;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -77,12 +79,33 @@ class RecoveryIT {
     }
 
     @Test
+    @Order(0)
+    void aReadOnlyServerThatHasRestartedIsNamedAsTheCause() throws Exception {
+        create("reader", "kept");
+        deployment.sql(EU, "ALTER SYSTEM SET default_transaction_read_only = on");
+        try {
+            deployment.server(EU).stop();
+            deployment.server(EU).restart();
+            deployment.await(
+                    "the cause",
+                    () -> refusalOf(sidecar -> sidecar.get("reader:cart"))
+                            .matches("OVERLOADED .* partition eu-pg has restarted and is read-only.*"));
+        } finally {
+            deployment.sql(EU, "ALTER SYSTEM RESET default_transaction_read_only");
+            deployment.sql(EU, "SELECT pg_reload_conf()");
+        }
+        expect("reader", "kept");
+    }
+
+    @Test
     @Order(1)
     void aCrashNeedsNoOperatorAndNoEtcd() throws Exception {
         write("crash", "kept");
         move("crash", REDIS);
         create("neighbour", "kept");
         deployment.etcd().stop();
+        assertContains(deployment.run("tables", "verify", "neighbour"), "WARNING partition eu-pg is not verified");
+        assertContains(deployment.run("tables", "check", "shop"), "us-1: installed");
         for (String partition : List.of(EU, REDIS)) {
             deployment.server(partition).kill();
             deployment.server(partition).restart();
@@ -206,15 +229,29 @@ class RecoveryIT {
     @Order(5)
     void swappedAddressesAndAStagingCopyAreRefused() throws Exception {
         create("real", "production");
+        deployment.set("tables.shop.lookUps", List.of("public.accounts.id"));
+        deployment.run("tables", "install", "shop");
         dump(US, "staging");
         deployment.set("partitions.us-1.database", "staging");
         try {
             assertContains(failing("check"), "FAILED  partition us-1: has a copy of its store");
             assertContains(failing("erase", "real", "--yes"), "nothing was changed");
+            assertCommandsRefuseTheCopy();
             deployment.restart("eu");
             String unused = failing("migrate", "real:cart", "--to", US, "--wait", "--timeout", "20");
             assertContains(get("point:cart"), "partition us-1 has a copy of its store");
             expect("real", "production");
+            assertContains(
+                    refusalOf(sidecar -> sidecar.sendCommand(
+                            () -> "FORESHARD.FIND".getBytes(UTF_8), "public.accounts.id:shop", "nobody")),
+                    "UNAVAILABLE the value could not be looked up");
+            assertContains(
+                    Files.readString(deployment.process("eu").log())
+                            .lines()
+                            .filter(line -> line.contains("could not be looked up"))
+                            .findFirst()
+                            .orElse(""),
+                    "has a copy of its store");
 
             deployment.set("partitions.us-1.database", "eu_pg");
             deployment.set("partitions.us-1.port", deployment.server(EU).port());
@@ -223,7 +260,42 @@ class RecoveryIT {
             assertContains(failing("check"), "addresses are swapped");
         } finally {
             deployment.configure();
+            deployment.run("tables", "install", "shop");
             deployment.restart("eu");
+        }
+    }
+
+    private void assertCommandsRefuseTheCopy() {
+        String cause = "has a copy of its store at this address";
+        ShopDeployment.Outcome audit = deployment.attempt("policy", "violations");
+        assertEquals(3, audit.code(), audit.text());
+        assertContains(audit.text(), "UNKNOWN not looked through: partition us-1", cause);
+        for (String command : List.of(
+                "drain us-1 --evacuate --timeout 0",
+                "tables verify real",
+                "tables check shop",
+                "tables sequences shop",
+                "tables remove shop --dry-run",
+                "tables set-up shop --partition eu-pg",
+                "adopt shop --partition eu-pg",
+                "migrate real --to us-1",
+                "migrate real:cart --to us-1 --dry-run",
+                "export " + deployment.path("of-copy"))) {
+            assertContains(failing(command.split(" ")), cause, "reconcile --repair --accept us-1");
+        }
+        assertContains(deployment.attempt("explain", "real", "--timeout", "1").text(), cause);
+        assertContains(deployment.run("tables", "install", "shop"), "WARNING partition us-1 " + cause);
+        deployment.run("migrate", "real:cart", "--to", REDIS, "--dry-run"); // it does not need us-1
+    }
+
+    /** Returns the sidecar's error, or an empty text if it has answered. */
+    private String refusalOf(Consumer<Jedis> command) {
+        try (Jedis sidecar = deployment.connect(region)) {
+            sidecar.readwrite();
+            command.accept(sidecar);
+            return "";
+        } catch (JedisDataException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 
