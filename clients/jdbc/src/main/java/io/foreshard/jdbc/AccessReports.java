@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports each transaction to the sidecar, which logs it for the forecast. What does not fit into the buffer is dropped. Thread-safe. */
+/** Reports each transaction to the sidecar, which logs it for the forecast. What does not fit into the buffer is dropped, with a warning. Thread-safe. */
 final class AccessReports implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessReports.class);
@@ -22,7 +22,9 @@ final class AccessReports implements AutoCloseable {
     private final URI sidecar;
     private final BlockingQueue<String[]> pending = new ArrayBlockingQueue<>(MAX_PENDING);
     private @Nullable SidecarConnection connection; // of the worker
-    private boolean refusalLogged; // of the worker
+    private final RecurringWarning overflow = new RecurringWarning(LOG);
+    private final RecurringWarning undelivered = new RecurringWarning(LOG);
+    private final RecurringWarning refused = new RecurringWarning(LOG);
     private final Thread worker = new Thread(this::run, "foreshard-accesses");
 
     AccessReports(URI sidecar) {
@@ -38,7 +40,9 @@ final class AccessReports implements AutoCloseable {
      */
     void add(String item, boolean write, long nanos) {
         String micros = Long.toString(TimeUnit.NANOSECONDS.toMicros(nanos));
-        var unused = pending.offer(new String[] {"FORESHARD.ACCESS", item, write ? "WRITE" : "READ", micros});
+        if (!pending.offer(new String[] {"FORESHARD.ACCESS", item, write ? "WRITE" : "READ", micros})) {
+            overflow.warn("reports of accesses are dropped, because {} are waiting for the sidecar", MAX_PENDING);
+        }
     }
 
     private void run() {
@@ -56,20 +60,16 @@ final class AccessReports implements AutoCloseable {
 
     /** Until the sidecar has it; it may have closed a connection that was idle. */
     private void deliver(List<String[]> batch) throws InterruptedException {
-        boolean failing = false;
         for (boolean idle = connection != null; ; idle = false) {
             try {
                 SidecarConnection usable = connection == null ? new SidecarConnection(sidecar) : connection;
                 connection = usable;
                 send(batch, usable);
                 return;
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 disconnect();
                 if (!idle) {
-                    if (!failing) {
-                        LOG.warn("accesses cannot be reported to the sidecar: {}", e.getMessage());
-                    }
-                    failing = true;
+                    undelivered.warn("accesses cannot be reported to the sidecar: {}", e.toString());
                     Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
                 }
             }
@@ -85,10 +85,7 @@ final class AccessReports implements AutoCloseable {
             try {
                 var unused = connection.reply();
             } catch (SidecarConnection.ErrorReply e) {
-                if (!refusalLogged) {
-                    LOG.warn("the sidecar refuses reports of accesses: {}", e.getMessage());
-                }
-                refusalLogged = true;
+                refused.warn("the sidecar refuses reports of accesses: {}", e.getMessage());
             }
         }
     }

@@ -47,7 +47,7 @@ final class Fence {
             }
             ResultSet entered = enter.getResultSet();
             requirePrimary(session, entered);
-            homes.requireTrusted(session.location(), entered.getString(2));
+            homes.verdicts().admit(session, entered.getString(2));
         } catch (SQLException e) {
             throw explained(e, session);
         } finally {
@@ -83,7 +83,12 @@ final class Fence {
         if (TEMPORARY.contains(String.valueOf(e.getSQLState()))) {
             return Refusal.WAIT;
         }
-        return "FS001".equals(e.getSQLState()) || isUnreachable(e) ? Refusal.ELSEWHERE : Refusal.FINAL;
+        return isElsewhere(e) || isUnreachable(e) ? Refusal.ELSEWHERE : Refusal.FINAL;
+    }
+
+    /** Whether the fence has refused a customer who lives in another partition. */
+    static boolean isElsewhere(SQLException e) {
+        return "FS001".equals(e.getSQLState());
     }
 
     /** Whether the partition, or the sidecar that names it, could not be reached. */

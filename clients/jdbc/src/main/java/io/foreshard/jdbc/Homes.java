@@ -36,8 +36,10 @@ final class Homes implements AutoCloseable {
         }
     });
     private final Map<String, Location> partitions = new ConcurrentHashMap<>();
-    private final Map<String, String> trustedIncarnations = new ConcurrentHashMap<>();
+    private final ServerVerdicts verdicts = new ServerVerdicts(this::askAboutServer);
+    private final RecurringWarning unanswered = new RecurringWarning(LOG);
     private final Deque<SidecarConnection> idle = new ConcurrentLinkedDeque<>();
+    private volatile boolean closed;
 
     Homes(URI sidecar, String group) {
         this.sidecar = sidecar;
@@ -72,30 +74,18 @@ final class Homes implements AutoCloseable {
         try {
             return keep(customer, ask(customer, refused.epoch() + 1));
         } catch (SQLException e) {
-            LOG.debug("the home of customer {} is not known", customer, e);
+            unanswered.warn("a customer cannot be followed to its next home: {}", e.getMessage());
             Location named = partitions.get(successor);
             return named == null ? refused : keep(customer, named.withEpoch(refused.epoch() + 1));
         }
     }
 
-    /**
-     * Asks the sidecar about a server that is new or has restarted, since it may have been restored to a state in which it admits customers who have left. If
-     * no sidecar can judge that, the server is used: a crash must not need more than the partition itself.
-     */
-    void requireTrusted(Location location, String incarnation) throws SQLException {
-        if (incarnation.equals(trustedIncarnations.get(location.server()))) {
-            return;
-        }
-        try {
-            var unused = call(new String[] {"FORESHARD.SERVER", location.partition(), incarnation});
-        } catch (IOException e) {
-            if (e instanceof SidecarConnection.ErrorReply reply && reply.code().equals("TRYAGAIN")) {
-                throw new SQLTransientConnectionException(
-                        "the sidecar does not trust the server: " + e.getMessage(), "57P03", e);
-            }
-            LOG.debug("the server of partition {} is used unchecked", location.partition(), e);
-        }
-        trustedIncarnations.put(location.server(), incarnation);
+    ServerVerdicts verdicts() {
+        return verdicts;
+    }
+
+    private void askAboutServer(String partition, String incarnation) throws IOException {
+        var unused = call(new String[] {"FORESHARD.SERVER", partition, incarnation});
     }
 
     /** Returns the certificates of the partition's private authority in PEM. There are none if it has none, or if the sidecar's release does not say. */
@@ -103,7 +93,7 @@ final class Homes implements AutoCloseable {
         try {
             return call(new String[] {"FORESHARD.AUTHORITY", location.partition()});
         } catch (IOException e) {
-            if (e instanceof SidecarConnection.ErrorReply reply && !reply.code().equals("TRYAGAIN")) {
+            if (e instanceof SidecarConnection.ErrorReply reply && reply.code().equals("ERR")) {
                 return List.of();
             }
             throw new SQLTransientConnectionException(
@@ -162,7 +152,7 @@ final class Homes implements AutoCloseable {
                 throw e;
             } catch (IOException e) {
                 used.close();
-                close();
+                closeIdle();
             }
         }
         SidecarConnection created = new SidecarConnection(sidecar);
@@ -180,6 +170,9 @@ final class Homes implements AutoCloseable {
             idle.push(connection);
         } else {
             connection.close();
+        }
+        if (closed) {
+            closeIdle(); // a question about a server can outlast the data source
         }
         return reply;
     }
@@ -209,6 +202,11 @@ final class Homes implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
+        closeIdle();
+    }
+
+    private void closeIdle() {
         for (SidecarConnection connection = idle.poll(); connection != null; connection = idle.poll()) {
             try {
                 connection.close();

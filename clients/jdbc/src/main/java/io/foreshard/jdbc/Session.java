@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection to one partition, borrowed from its pool. Whether a transaction is open is always read from the driver, which knows it from
- * the server. Not thread-safe, except for {@link #abort} and {@link #release}.
+ * the server. Not thread-safe, except for aborting and releasing.
  */
 final class Session {
 
@@ -188,6 +188,12 @@ final class Session {
         if (!released.get()) {
             closeSocket();
         }
+    }
+
+    /** As {@link #abort}, and the pool gives up its other connections too, since they presumably lead to the same server. */
+    void abortWithPool() {
+        abort();
+        pool.softEvictConnections();
     }
 
     private void closeSocket() {

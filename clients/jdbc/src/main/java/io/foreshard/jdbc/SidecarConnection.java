@@ -42,6 +42,11 @@ final class SidecarConnection implements Closeable {
         String code() {
             return String.valueOf(getMessage()).split(" ", 2)[0];
         }
+
+        /** Whether the sidecar has understood the request, and refuses it for now. */
+        boolean isTemporary() {
+            return code().equals("TRYAGAIN");
+        }
     }
 
     /** @param sidecar {@code redis://[user:password@]host:port}, or {@code rediss:} for TLS by the JVM's trust store */

@@ -30,6 +30,11 @@ final class HomeServer implements AutoCloseable {
     /** In PEM; null for a sidecar of the releases that did not report it. */
     volatile @Nullable String authority;
 
+    /** The reply to FORESHARD.SERVER without its line end; null for none, with which the connection is closed. */
+    volatile @Nullable String verdict = "+OK";
+
+    final AtomicInteger questionsAboutServers = new AtomicInteger();
+
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
 
     HomeServer() throws IOException {
@@ -76,7 +81,15 @@ final class HomeServer implements AutoCloseable {
         }
     }
 
-    private String answer(List<String> command) {
+    private String answer(List<String> command) throws IOException {
+        if (command.get(0).equals("FORESHARD.SERVER")) {
+            String reply = verdict;
+            questionsAboutServers.incrementAndGet();
+            if (reply == null) {
+                throw new IOException("the sidecar has died");
+            }
+            return reply + "\r\n";
+        }
         String error = errors.get(command.get(1));
         if (error != null) {
             return "-" + error + "\r\n";
