@@ -24,15 +24,16 @@ final class CustomerConnection implements Proxies.Handler {
     private final Transactions transactions;
     private final Connection proxy;
 
-    private CustomerConnection(String customer, Shared shared, Supplier<@Nullable String> scope) {
+    private CustomerConnection(String customer, Shared shared, Supplier<@Nullable CustomerScope> scope) {
         this.customer = customer;
         this.sessions = new Sessions(customer, shared.homes(), shared.pools());
-        this.transactions = new Transactions(customer, shared, sessions, scope);
+        this.transactions =
+                new Transactions(customer, shared, sessions, new ScopeGuard(customer, shared.mismatches(), scope));
         this.proxy = Proxies.create(BaseConnection.class, this);
     }
 
-    /** @param scope the customer for whom the calling thread works, or null if that does not matter */
-    static Connection open(String customer, Shared shared, Supplier<@Nullable String> scope) {
+    /** @param scope returns the calling thread's scope, or null if it has none or that does not matter */
+    static Connection open(String customer, Shared shared, Supplier<@Nullable CustomerScope> scope) {
         return new CustomerConnection(customer, shared, scope).proxy;
     }
 

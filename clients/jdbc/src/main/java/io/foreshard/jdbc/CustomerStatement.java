@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class CustomerStatement implements Proxies.Handler {
     private final Call factory;
     private final Statement proxy;
     private final StatementState state = new StatementState();
+    private final StatementTexts texts;
 
     /** The driver's statement that has the present options, parameters and batch. */
     private @Nullable Placed prepared;
@@ -58,6 +60,7 @@ final class CustomerStatement implements Proxies.Handler {
         this.sessions = sessions;
         this.transactions = transactions;
         this.factory = factory;
+        this.texts = new StatementTexts(factory);
         this.proxy =
                 Proxies.create(factory.method().getReturnType().asSubclass(Statement.class), this, PGStatement.class);
     }
@@ -122,6 +125,7 @@ final class CustomerStatement implements Proxies.Handler {
             Statement statement = at(session);
             Object result = snapshot.on(statement);
             state.apply(snapshot);
+            texts.apply(snapshot);
             timeoutSeconds = statement.getQueryTimeout();
             return result;
         });
@@ -179,11 +183,14 @@ final class CustomerStatement implements Proxies.Handler {
 
     private @Nullable Object execute(Call call) throws SQLException {
         Wait wait = transactions.newWait(timeoutSeconds);
+        List<String> sql = texts.take(call);
         waiting = wait;
         try {
             return transactions.run(wait, session -> {
                 Statement statement = executeAt(session);
-                Object result = transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);
+                ScopeGuard.Execution execution =
+                        () -> transactions.isImplicit() ? executeAlone(call, statement, session) : call.on(statement);
+                Object result = transactions.guard().execute(session.postgres(), statement, sql, execution);
                 if (!(result instanceof ResultSet || Boolean.TRUE.equals(result))) {
                     transactions.countAsWrite();
                 }

@@ -6,7 +6,6 @@ import java.net.URISyntaxException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * transactions run at that customer's home: while the customer is being moved they wait, and then continue at the next home.
  *
  * <pre>{@code
- * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6379", "shop").user("shop", password).strictScopes(true).build();
+ * var shop = ForeshardDataSource.builder("redis://127.0.0.1:6400", "shop").user("shop", password).strictScopes(true).build();
  * try (var scope = shop.customer("42")) {
  *     // every connection that this thread gets from it, by Spring, Hibernate or jOOQ, works for customer 42
  * }
@@ -30,7 +29,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     private final Shared shared;
     private final @Nullable DataSource withoutCustomer;
-    private final ThreadLocal<@Nullable String> customers = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable CustomerScope> scopes = new ThreadLocal<>();
 
     private ForeshardDataSource(Builder builder) {
         this.withoutCustomer = builder.withoutCustomer;
@@ -40,7 +39,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
                 new Pools(new PoolSettings(builder.user, builder.password, builder.maximumWait, builder.pool, homes)),
                 builder.reportAccesses ? Optional.of(new AccessReports(builder.sidecar)) : Optional.empty(),
                 builder.maximumWait,
-                new ScopeMismatches(builder.strictScopes));
+                new ScopeMismatches(builder.refused));
     }
 
     /**
@@ -56,13 +55,14 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
      * whom it was obtained; see {@link Builder#strictScopes}.
      */
     public Scope customer(String customer) {
-        String before = customers.get();
-        customers.set(checked(customer));
+        CustomerScope before = scopes.get();
+        boolean isSame = before != null && before.customer().equals(customer);
+        scopes.set(isSame ? before : new CustomerScope(checked(customer)));
         return () -> {
             if (before == null) {
-                customers.remove();
+                scopes.remove();
             } else {
-                customers.set(before);
+                scopes.set(before);
             }
         };
     }
@@ -73,6 +73,10 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         return new AbstractDataSource() {
             @Override
             public Connection getConnection() {
+                CustomerScope scope = scopes.get();
+                if (scope != null && scope.customer().equals(id)) {
+                    scope.connectionObtained();
+                }
                 return CustomerConnection.open(id, shared, () -> null);
             }
         };
@@ -108,30 +112,17 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     @Override
     public Connection getConnection() throws SQLException {
-        String customer = customers.get();
-        if (customer != null) {
-            return CustomerConnection.open(customer, shared, customers::get);
+        CustomerScope scope = scopes.get();
+        if (scope != null) {
+            scope.connectionObtained();
+            return CustomerConnection.open(scope.customer(), shared, scopes::get);
         }
         if (withoutCustomer == null) {
             throw new SQLException("this thread works for no customer: call customer(id) first, or give the builder"
                     + " a data source for such work with withoutCustomer");
         }
-        return outsideScopesOnly(withoutCustomer.getConnection());
-    }
-
-    /** A transaction that began before the scope would do the customer's work in one fixed database, wherever the customer is. */
-    private Connection outsideScopesOnly(Connection connection) {
-        return Proxies.create(Connection.class, call -> {
-            String customer = customers.get();
-            if (customer != null
-                    && Statement.class.isAssignableFrom(call.method().getReturnType())) {
-                shared.mismatches()
-                        .report("this thread works for customer '" + customer
-                                + "', but the connection was obtained without a"
-                                + " customer: open the scope before the transaction begins");
-            }
-            return call.on(connection);
-        });
+        return UnscopedConnection.around(
+                withoutCustomer.getConnection(), new ScopeGuard(null, shared.mismatches(), scopes::get));
     }
 
     @Override
@@ -159,7 +150,7 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         private BiConsumer<Home, HikariConfig> pool = (home, config) -> {};
         private @Nullable DataSource withoutCustomer;
         private boolean reportAccesses = true;
-        private boolean strictScopes;
+        private ScopeMismatches.Refused refused = ScopeMismatches.Refused.MISSED_WRITES;
 
         private Builder(String sidecar, String group) {
             this.sidecar = address(sidecar);
@@ -222,10 +213,13 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
         /**
          * Whether a connection refuses statements inside the scope of a customer for whom it was not obtained. They could run where that customer has no rows,
-         * and succeed. By default the first such statement is logged as a warning; new applications should switch this on.
+         * and succeed. New applications should pass true, which refuses them all. With false, none is refused, and the first is logged as a warning.
+         *
+         * <p>Without this call, only a write is refused that has changed no row, inside a scope that has obtained no connection of its own. Its
+         * transaction can then only be rolled back.
          */
         public Builder strictScopes(boolean newStrictScopes) {
-            this.strictScopes = newStrictScopes;
+            this.refused = newStrictScopes ? ScopeMismatches.Refused.ALL : ScopeMismatches.Refused.NONE;
             return this;
         }
 

@@ -5,21 +5,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles statements inside the scope of another customer than their connection's. Such a program may be correct, so refusing is an option. Thread-safe. */
+/** How a data source treats statements inside the scope of another customer than their connection's. Such a program may be correct. Thread-safe. */
 final class ScopeMismatches {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ScopeMismatches.class);
-    private static final String INVALID_TRANSACTION_STATE = "25000";
+    static final String INVALID_TRANSACTION_STATE = "25000";
 
-    private final boolean refuses;
+    private static final Logger LOG = LoggerFactory.getLogger(ScopeMismatches.class);
+
+    private final Refused refused;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    ScopeMismatches(boolean refuses) {
-        this.refuses = refuses;
+    /** Which of these statements are refused. */
+    enum Refused {
+        ALL,
+        /** Those that {@link ScopeGuard} finds to have missed their rows. */
+        MISSED_WRITES,
+        NONE
+    }
+
+    ScopeMismatches(Refused refused) {
+        this.refused = refused;
+    }
+
+    boolean refusesMissedWrites() {
+        return refused == Refused.MISSED_WRITES;
     }
 
     void report(String mismatch) throws SQLException {
-        if (refuses) {
+        if (refused == Refused.ALL) {
             throw new SQLException(mismatch, INVALID_TRANSACTION_STATE);
         }
         if (!hasWarned.getAndSet(true)) {

@@ -3,7 +3,6 @@ package io.foreshard.jdbc;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ final class Transactions {
     private final String customer;
     private final Shared shared;
     private final Sessions sessions;
-    private final Supplier<@Nullable String> scope;
+    private final ScopeGuard guard;
 
     /** The session on which the open transaction has entered. */
     private @Nullable Session entered;
@@ -27,12 +26,15 @@ final class Transactions {
     private boolean wrote;
     private long databaseNanos;
 
-    /** @param scope the customer for whom the calling thread works, or null if that does not matter */
-    Transactions(String customer, Shared shared, Sessions sessions, Supplier<@Nullable String> scope) {
+    Transactions(String customer, Shared shared, Sessions sessions, ScopeGuard guard) {
         this.customer = customer;
         this.shared = shared;
         this.sessions = sessions;
-        this.scope = scope;
+        this.guard = guard;
+    }
+
+    ScopeGuard guard() {
+        return guard;
     }
 
     /** @param timeoutSeconds the statement's timeout, or 0 if it has none */
@@ -44,7 +46,7 @@ final class Transactions {
     @Nullable
     Object run(Wait wait, Session.Work work) throws SQLException {
         sessions.checkOpen();
-        requireOwnCustomer();
+        guard.reportMismatch();
         long since = System.nanoTime();
         Session session = enter(wait);
         Session.Work statement = same -> runStatement(session, wait, work, since);
@@ -54,16 +56,6 @@ final class Transactions {
         // The driver enforces a timeout by asking the server to cancel, which a silent server never does.
         long silenceMillis = TimeUnit.SECONDS.toMillis(wait.timeoutSeconds()) + Session.ANSWER_MILLIS;
         return session.within((int) Math.min(silenceMillis, Integer.MAX_VALUE), statement);
-    }
-
-    /** The other customer's rows may be elsewhere. A statement for them would find nothing here, and succeed. */
-    private void requireOwnCustomer() throws SQLException {
-        String wanted = scope.get();
-        if (wanted != null && !wanted.equals(customer)) {
-            shared.mismatches()
-                    .report("this thread works for customer '" + wanted + "', but the connection for customer '"
-                            + customer + "': a transaction serves one customer, so begin a new one inside the scope");
-        }
     }
 
     private @Nullable Object runStatement(Session session, Wait wait, Session.Work work, long since)
@@ -137,6 +129,7 @@ final class Transactions {
                     .ifPresent(
                             reports -> reports.add(shared.homes().itemOf(customer), wrote && committed, databaseNanos));
         }
+        var unused = guard.takeRefusal(false);
         entered = null;
         implicit = false;
         wrote = false;
@@ -230,7 +223,7 @@ final class Transactions {
         try {
             if (own != null) {
                 boolean failed = own.hasFailedTransaction();
-                failure = tryToEnd(own, commit, null);
+                failure = tryToEnd(own, commit, commit ? guard.takeRefusal(failed) : null);
                 committed = commit && !failed && failure == null;
             }
             for (Session session : sessions.all()) {
