@@ -287,6 +287,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     /** Writes the replies that are due, and starts what waited for them. */
     private void drain() {
         outbox.writeDue(pipeline);
+        startReady();
         Slot next = waiting;
         if (next != null && !paused && channel.isWritable()) {
             waiting = null;

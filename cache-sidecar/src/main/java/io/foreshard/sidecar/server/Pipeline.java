@@ -43,6 +43,9 @@ final class Pipeline {
     /** A request that no budget covers. Nothing more is read until it is answered. */
     private @Nullable Slot refused;
 
+    /** The number of postponed reads. Nothing more is read meanwhile, so no command waits for one of them. */
+    private int postponed;
+
     private int changes;
     private long writeBytes;
     private boolean exclusive;
@@ -59,7 +62,11 @@ final class Pipeline {
     }
 
     boolean isFull() {
-        return refused != null || slots.size() >= maxDepth || changes >= MAX_CHANGES || writeBytes >= MAX_WRITE_BYTES;
+        return refused != null
+                || postponed > 0
+                || slots.size() >= maxDepth
+                || changes >= MAX_CHANGES
+                || writeBytes >= MAX_WRITE_BYTES;
     }
 
     /** Whether a command with this plan may be added now; else nothing after it may be either. */
@@ -177,6 +184,10 @@ final class Pipeline {
     /** The slot has its reply. Those of a run are completed in their order. */
     void completed(Slot slot) {
         chargeReply(slot);
+        if (OUT_OF_MEMORY.equals(slot.reply) && mayPostpone(slot)) {
+            postpone(slot);
+            return;
+        }
         slot.keys.forEach(key -> latest.remove(key, slot));
         if (!hasKeys(slot.plan)) {
             exclusive = false;
@@ -195,9 +206,36 @@ final class Pipeline {
         release(slot.afterEnd);
     }
 
+    /** The pipeline's own replies may have taken the room. A read can be repeated later, unless a command behind it would change what it sees. */
+    private boolean mayPostpone(Slot slot) {
+        return slot.plan instanceof Plan.Read
+                && slot.keys.size() == 1
+                && slot.afterEnd.isEmpty()
+                && !(closed || slot.shared || slot.isRepeated);
+    }
+
+    private void postpone(Slot slot) {
+        slot.reply = null;
+        slot.loadedBytes = 0;
+        slot.isTooLarge = false;
+        slot.isPostponed = true;
+        postponed++;
+    }
+
+    /** Starts a postponed read when its reply is due, and the connection loads nothing else. */
+    private void repeatIfAlone(Slot head) {
+        if (head.isPostponed && slots.stream().allMatch(slot -> slot.reply != null || slot.isPostponed)) {
+            head.isPostponed = false;
+            head.isRepeated = true;
+            head.startsAlone = true;
+            postponed--;
+            ready.add(head);
+        }
+    }
+
     private void chargeReply(Slot slot) {
         requests.giveBack(slot.chargedBytes);
-        slot.chargedBytes = closed ? 0 : ByteBudget.counted(slot.loadedBytes);
+        slot.chargedBytes = closed || slot.isRepeated ? 0 : ByteBudget.counted(slot.loadedBytes);
         if (closed || !replies.take(slot.chargedBytes)) {
             slot.chargedBytes = 0;
             slot.isTooLarge = slot.loadedBytes > 0;
@@ -215,11 +253,15 @@ final class Pipeline {
         slots.clear();
     }
 
-    /** The next slot whose reply is due, or null. */
+    /** The next slot whose reply is due, or null. A postponed read may be ready afterwards. */
     @Nullable
     Slot pollDone() {
         Slot head = slots.peek();
-        if (head == null || head.reply == null) {
+        if (head == null) {
+            return null;
+        }
+        if (head.reply == null) {
+            repeatIfAlone(head);
             return null;
         }
         replies.giveBack(head.chargedBytes);

@@ -57,6 +57,12 @@ final class Slot {
     /** Whether its reply was dropped, because the budget had no room for it. */
     boolean isTooLarge;
 
+    /** Whether it is a read whose value found no room, and that waits to be started again. */
+    boolean isPostponed;
+
+    /** Whether it has been started again. Its reply is due by then, and so needs no room. */
+    boolean isRepeated;
+
     /** Those that wait until this one has started; most have none. */
     List<Slot> afterStart = List.of();
 
