@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +48,14 @@ class MemoryIT {
                     assertEquals("$-1\r\n", client.call("GET", "other:small"));
                 }
 
+                for (String key : keys.subList(0, 100)) {
+                    client.send(RawConnection.encode(List.of("GET", key)));
+                }
+                for (String key : keys.subList(0, 100)) {
+                    String reply = client.reply();
+                    assertTrue(reply.startsWith("$" + value.length()), () -> key + ": " + reply);
+                }
+
                 String[] twenty = Stream.concat(Stream.of("MGET"), keys.stream().limit(20))
                         .toArray(String[]::new);
                 SidecarWorld.await(
@@ -55,6 +64,36 @@ class MemoryIT {
                         () -> client.call(twenty).startsWith("*20"));
             }
             assertFalse(sidecar.hasLogged("OutOfMemoryError") || sidecar.hasLogged("out of memory"));
+        }
+    }
+
+    @Test
+    void large_scripts_of_several_clients_all_succeed(@TempDir Path folder) throws Exception {
+        String append = "redis.call('set', KEYS[1], redis.call('get', KEYS[1]) .. 'y') return #('x'):rep(24 * 2^20)";
+        try (SidecarWorld world = new SidecarWorld(List.of(SidecarWorld.EU_1, SidecarWorld.US_1));
+                SidecarChild sidecar = SidecarChild.start(world, SidecarWorld.US, folder, "small", "-Xmx256m")) {
+            sidecar.awaitReady();
+            String value = "\0".repeat(4 << 20);
+            List<RawConnection> clients = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                RawConnection client = sidecar.connect();
+                clients.add(client);
+                String key = "c" + i + ":text";
+                client.call("READWRITE");
+                SidecarWorld.await(
+                        "the write",
+                        Duration.ofMinutes(1),
+                        () -> client.call("SET", key, value).startsWith("+"));
+            }
+            for (int i = 0; i < clients.size(); i++) {
+                clients.get(i).send(RawConnection.encode(List.of("EVAL", append, "1", "c" + i + ":text")));
+            }
+            for (int i = 0; i < clients.size(); i++) {
+                try (RawConnection client = clients.get(i)) {
+                    assertEquals(":" + (24 << 20) + "\r\n", client.reply());
+                    assertEquals(":" + (value.length() + 1) + "\r\n", client.call("STRLEN", "c" + i + ":text"));
+                }
+            }
         }
     }
 }

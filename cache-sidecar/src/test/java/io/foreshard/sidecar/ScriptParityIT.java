@@ -49,6 +49,8 @@ class ScriptParityIT {
             "return {string.match(string.rep('a=1,', 500) .. 'id = (x(y))', '.*%f[%a](%a+)%s*=%s*(%b())()')}",
             "return {string.find('', ''), string.find(1221, '(%d)%1'), (pcall(string.find, 'a', '[a')), string.find('abab', 'a.', -2)}",
             "redis.setresp(2) redis.set_repl(redis.REPL_ALL) return {redis.sha1hex(1), redis.sha1hex({}), (pcall(redis.sha1hex))}",
+            "return {redis.acl_check_cmd('incr', KEYS[1]), redis.acl_check_cmd('get', 'other')}",
+            "local t = {} table.foreachi({'a', 'b'}, function(i, v) t[i] = v .. i end) return {t, table.foreach({x = 7}, function(k, v) return k .. v end)}",
             "error('mine')",
             "return nosuch",
             "leak = 1",

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What scripts may not do, and what is left when they fail. {@code ScriptParityIT} compares what they may do with Redis. */
 class ScriptsIT {
@@ -180,6 +182,74 @@ class ScriptsIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "if redis.acl_check_cmd and not redis.acl_check_cmd('INCR', KEYS[1]) then return 0 end",
+                "if redis.acl_check_cmd and not redis.acl_check_cmd('PUBLISH', 'a', 'b') then return 0 end",
+                "if not pcall(redis.acl_check_cmd, 'GET', KEYS[1]) then return 0 end",
+                "if redis.setresp then redis.setresp(3) end",
+                "if redis.set_repl then redis.set_repl(redis.REPL_NONE) end",
+                "if redis.REPL_NONE then redis.set_repl(redis.REPL_NONE) end",
+                "if (redis.REDIS_VERSION_NUM or 0) >= 0x060000 then redis.setresp(3) end",
+                "if string.dump then string.dump(function() end) end",
+                "if table.foreach then table.foreach({1}, function() end) end",
+                "if table.foreachi then table.foreachi({1}, function() end) end",
+                "local s = ('x'):rep(2^25) if redis.setresp then redis.setresp(3) end",
+                "if redis.setresp then redis.setresp(3) end local s = ('x'):rep(2^25)"
+            })
+    void a_script_that_asks_whether_a_function_exists_takes_effect_once(String probe) throws IOException {
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            client.call("DEL", "c:probed");
+            String script = "redis.call('incr', KEYS[1]) " + probe + " return redis.call('get', KEYS[1])";
+
+            assertEquals("$1\r\n1\r\n", client.call("EVAL", script, "1", "c:probed"));
+            assertEquals("$1\r\n1\r\n", client.call("GET", "c:probed"));
+        }
+    }
+
+    @Test
+    void a_script_that_needs_a_lacking_function_is_told_its_name() throws IOException {
+        assertFailsWithoutEffect("-UNSUPPORTED scripts cannot use 'redis.setresp'", "redis.setresp(3)");
+        assertFailsWithoutEffect("-UNSUPPORTED scripts cannot use 'string.dump'", "pcall(string.dump, type)");
+    }
+
+    /** The tests' heap of 1 GiB gives a script 21 MiB beside others. */
+    @Test
+    void scripts_that_exceed_their_share_of_memory_take_effect_once_and_in_order() throws IOException {
+        String large = "redis.call('append', KEYS[1], ARGV[1]) local s = ('x'):rep(12 * 2^20) return #(s .. 'y')"
+                + " -- .. ".repeat(20);
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            client.send(RawConnection.encode(List.of("SET", "c:ordered", "a")));
+            client.send(RawConnection.encode(List.of("EVAL", large, "1", "c:ordered", "b")));
+            client.send(RawConnection.encode(List.of("APPEND", "c:ordered", "c")));
+            client.send(RawConnection.encode(List.of("EVAL", large, "1", "c:ordered", "d")));
+            client.send(RawConnection.encode(List.of("APPEND", "c:ordered", "e")));
+
+            String length = ":" + ((12 << 20) + 1) + "\r\n";
+            for (String expected : List.of("+OK\r\n", length, ":3\r\n", length, ":5\r\n")) {
+                assertEquals(expected, client.reply());
+            }
+            assertEquals("$5\r\nabcde\r\n", client.call("GET", "c:ordered"));
+            assertEquals(":" + (40 << 20) + "\r\n", client.call("EVAL", "return #('x'):rep(40 * 2^20)", "0"));
+        }
+    }
+
+    @Test
+    void strings_that_would_be_too_large_together_are_not_joined() throws IOException {
+        assertExceeds("memory in a concatenation", "local s = ('x'):rep(2^24) return #(s" + " .. s".repeat(19) + ")");
+    }
+
+    @Test
+    void every_byte_reaches_a_script_unchanged() throws IOException {
+        String bytes = IntStream.range(0, 512)
+                .mapToObj(i -> String.valueOf((char) (i % 256)))
+                .collect(Collectors.joining());
+        try (RawConnection client = new RawConnection(sidecar.port())) {
+            assertEquals(client.call("ECHO", bytes), client.call("EVAL", "return ARGV[1]", "0", bytes));
+        }
+    }
+
     @Test
     void scripts_are_a_right_and_need_the_right_to_their_key() throws IOException {
         Map<String, Object> users = Map.of(
@@ -200,6 +270,8 @@ class ScriptsIT {
             client.call("AUTH", "bob", "builder");
             assertEquals(":1\r\n", client.call("EVAL", "return 1", "1", "bob:a"));
             assertTrue(client.call("EVAL", "return 1", "1", "shared:a").startsWith("-NOPERM"));
+            String rights = "return {redis.acl_check_cmd('get', 'shared:a'), redis.acl_check_cmd('del', 'shared:a')}";
+            assertEquals("*2\r\n:1\r\n$-1\r\n", client.call("EVAL", rights, "0"));
         }
     }
 

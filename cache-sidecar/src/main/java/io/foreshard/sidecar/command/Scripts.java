@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.items.Draft;
+import io.foreshard.sidecar.memory.HeapShare;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.script.Script;
 import java.time.Instant;
@@ -119,30 +120,56 @@ final class Scripts {
     }
 
     /** One run of a script. It changes the draft only if it completes and nothing that it calls is refused, even if it catches the refusal. */
-    private final class Run {
+    private final class Run implements Script.Host {
 
         private final Arguments eval;
         private final Optional<Draft> draft;
+        private final Optional<Draft.State> before;
         private @Nullable Reply refusal;
 
         Run(Arguments eval, Optional<Draft> draft) {
             this.eval = eval;
             this.draft = draft;
+            this.before = draft.map(Draft::state);
         }
 
         Reply of(Script script) {
-            Optional<Draft.State> before = draft.map(Draft::state);
             List<Bytes> rest = eval.allFrom(3);
             int keyCount = draft.isPresent() ? 1 : 0;
-            Script.Outcome outcome =
-                    script.run(rest.subList(0, keyCount), rest.subList(keyCount, rest.size()), this::call);
+            Script.Outcome outcome = script.run(rest.subList(0, keyCount), rest.subList(keyCount, rest.size()), this);
+            Reply reply = refusal == null ? outcome.reply() : refusal;
             if (!outcome.completed() || refusal != null) {
-                draft.ifPresent(changed -> changed.restore(before.orElseThrow()));
+                undo();
             }
-            return refusal == null ? outcome.reply() : refusal;
+            long bytes = Replies.sizeOf(reply);
+            if (bytes > Script.SHARED_BYTES) {
+                draft.ifPresent(round -> round.addLargeReply(bytes));
+            }
+            return reply;
         }
 
-        private Reply call(byte[][] request) {
+        @Override
+        public void undo() {
+            draft.ifPresent(changed -> changed.restore(before.orElseThrow()));
+            refusal = null;
+        }
+
+        @Override
+        public long maxLoneResultBytes() {
+            long waiting = draft.map(Draft::largeReplyBytes).orElse(0L);
+            return Math.max(Script.SHARED_BYTES, HeapShare.LONE_RESULTS.bytes() - waiting);
+        }
+
+        @Override
+        public Optional<Boolean> isAllowed(byte[][] request) {
+            User user = eval.session().user().orElseThrow();
+            return Optional.ofNullable(commands.apply(eval.with(request).command()))
+                    .filter(command -> command.accepts(request.length))
+                    .map(command -> command.isAllowed(user, request));
+        }
+
+        @Override
+        public Reply call(byte[][] request) {
             try {
                 Plan plan = plan(eval.with(request));
                 return draft.map(plan::runOn).orElseGet(() -> ((Plan.Answer) plan).reply());

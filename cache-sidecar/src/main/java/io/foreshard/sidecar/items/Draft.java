@@ -20,6 +20,7 @@ public final class Draft {
     private final ItemCopy read;
     private final long nowMillis;
     private State state;
+    private long largeReplyBytes;
 
     /**
      * What has been made of the item so far.
@@ -83,6 +84,15 @@ public final class Draft {
             given = expire.expiry();
         }
         return given instanceof Expiry.Keep ? state.expiry() : given;
+    }
+
+    /** The size of the large replies of scripts, which stay in memory until this draft is committed. */
+    public long largeReplyBytes() {
+        return largeReplyBytes;
+    }
+
+    public void addLargeReply(long bytes) {
+        largeReplyBytes += bytes;
     }
 
     /** A point to which {@link #restore} can return. */

@@ -21,7 +21,11 @@ public enum HeapShare {
     /** Copies that wait to be written to the region's cache. */
     FILLS(32),
     /** One script, whose memory lies outside the heap. Four run at a time, and each can briefly take several times its limit. */
-    ONE_SCRIPT(48);
+    ONE_SCRIPT(48),
+    /** A script that has exceeded that share, and runs while no other does. It can briefly take half as much again. */
+    LONE_SCRIPT(3),
+    /** The results of such scripts that wait for the end of one round of updates. */
+    LONE_RESULTS(4);
 
     private final int divisor;
 

@@ -2,7 +2,10 @@ package io.foreshard.sidecar.script;
 
 import io.foreshard.core.store.Bytes;
 import io.foreshard.sidecar.resp.Reply;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +41,11 @@ final class LuaValues {
     static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        RefusedException(String why) {
+        final Script.Obstacle obstacle;
+
+        RefusedException(String why, Script.Obstacle obstacle) {
             super(why, null, false, false);
+            this.obstacle = obstacle;
         }
     }
 
@@ -48,53 +54,68 @@ final class LuaValues {
         this.remainingBytes = maxBytes;
     }
 
-    /** Pushes a function that returns the reply. The binding cannot push arbitrary bytes, so they travel as Lua source in ASCII. */
+    /**
+     * Pushes a function that returns the reply. The binding cannot push arbitrary bytes, so they travel as Lua source. That lies outside the heap, and has at
+     * most twice their size.
+     */
     static void pushFunctionOf(Lua lua, Reply reply) {
-        StringBuilder source = new StringBuilder("return ");
-        write(reply, source);
-        lua.load(source.toString());
+        ByteBuf source = PooledByteBufAllocator.DEFAULT.directBuffer();
+        try {
+            write(reply, append("return ", source));
+            lua.load(source.nioBuffer(), "=reply");
+        } finally {
+            source.release();
+        }
     }
 
-    private static void write(Reply reply, StringBuilder source) {
+    private static ByteBuf append(String text, ByteBuf source) {
+        source.writeCharSequence(text, StandardCharsets.US_ASCII);
+        return source;
+    }
+
+    private static void write(Reply reply, ByteBuf source) {
         if (reply instanceof Reply.Bulk bulk) {
             write(bulk.value(), source);
         } else if (reply instanceof Reply.Amount amount) {
-            source.append(amount.value());
+            append(Long.toString(amount.value()), source);
         } else if (reply instanceof Reply.Simple status) {
-            write(Bytes.utf8(status.text()), source.append("{ok="));
-            source.append('}');
+            write(Bytes.utf8(status.text()), append("{ok=", source));
+            source.writeByte('}');
         } else if (reply instanceof Reply.Failure failure) {
-            write(Bytes.utf8(failure.text()), source.append("{err="));
-            source.append('}');
+            write(Bytes.utf8(failure.text()), append("{err=", source));
+            source.writeByte('}');
         } else if (reply instanceof Reply.Array array) {
             write(array.elements(), source);
         } else if (reply instanceof Reply.Pairs pairs) {
             write(pairs.keysAndValues(), source);
         } else {
-            source.append("false");
+            append("false", source);
         }
     }
 
-    private static void write(List<Reply> elements, StringBuilder source) {
-        source.append('{');
+    private static void write(List<Reply> elements, ByteBuf source) {
+        source.writeByte('{');
         for (Reply element : elements) {
             write(element, source);
-            source.append(',');
+            source.writeByte(',');
         }
-        source.append('}');
+        source.writeByte('}');
     }
 
-    private static void write(Bytes text, StringBuilder source) {
-        source.append('"');
-        for (byte signed : text.array()) {
-            int b = signed & 0xff;
-            if (b >= ' ' && b <= '~' && b != '"' && b != '\\') {
-                source.append((char) b);
-            } else {
-                source.append('\\').append(b / 100).append(b / 10 % 10).append(b % 10);
+    /** A string of Lua may contain every byte as it is, except for these four. */
+    private static void write(Bytes text, ByteBuf source) {
+        byte[] bytes = text.array();
+        source.ensureWritable(bytes.length + 2).writeByte('"');
+        int written = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            byte b = bytes[at];
+            if (b == '"' || b == '\\' || b == '\n' || b == '\r') {
+                source.writeBytes(bytes, written, at - written).writeByte('\\');
+                source.writeByte(b == '\n' ? 'n' : b == '\r' ? 'r' : b);
+                written = at + 1;
             }
         }
-        source.append('"');
+        source.writeBytes(bytes, written, bytes.length - written).writeByte('"');
     }
 
     /** The string at this place of the stack. */
@@ -110,7 +131,9 @@ final class LuaValues {
         Lua.LuaType type = Objects.requireNonNull(lua.type(-1));
         remainingBytes -= ELEMENT_BYTES + (type == Lua.LuaType.STRING ? lua.rawLength(-1) : 0);
         if (remainingBytes < 0 || depth > MAX_DEPTH) {
-            throw new RefusedException("the script exceeded its limit of memory");
+            throw new RefusedException(
+                    "the script exceeded its limit of memory",
+                    remainingBytes < 0 ? Script.Obstacle.MEMORY : Script.Obstacle.FINAL);
         }
         Reply reply = switch (type) {
             case STRING -> new Reply.Bulk(Bytes.wrap(bytes(lua, -1)));
@@ -144,7 +167,7 @@ final class LuaValues {
             lua.push(field);
             lua.rawGet(-2);
             if (lua.type(-1) == type) {
-                throw new RefusedException("scripts cannot return the type '" + field + "'");
+                throw new RefusedException("scripts cannot return the type '" + field + "'", Script.Obstacle.FINAL);
             }
             lua.pop(1);
         });

@@ -18,6 +18,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import party.iroiro.luajava.JFunction;
@@ -27,17 +30,30 @@ import party.iroiro.luajava.lua51.Lua51;
 
 /**
  * A Lua 5.1 script of a client. Every run gets an interpreter of its own, so nothing is left for the next one; {@code sandbox.lua} says what it may use.
- * Immutable. Running and compiling block the calling thread.
+ * A run that is refused has changed nothing, so it is repeated on the same thread if an {@link Obstacle} can be removed. Immutable. Running and compiling block the calling thread.
  */
 public final class Script {
 
     public static final int MAX_SOURCE_BYTES = 64 << 10;
 
     private static final int MAX_INSTRUCTIONS = 1_000_000;
-    private static final long MAX_MEMORY_BYTES = Math.min(64 << 20, HeapShare.ONE_SCRIPT.bytes());
+    private static final long MAX_MEMORY_BYTES = 64 << 20;
 
-    /** What one instruction may allocate before the sandbox sees it. It can join as many strings as the source has concatenations. */
-    private static final long MAX_JOINED_BYTES = 8 * MAX_MEMORY_BYTES;
+    /** What a script may take while others run. */
+    public static final long SHARED_BYTES = Math.min(MAX_MEMORY_BYTES, HeapShare.ONE_SCRIPT.bytes());
+
+    private static final long LONE_BYTES = Math.min(MAX_MEMORY_BYTES, HeapShare.LONE_SCRIPT.bytes());
+
+    /** What one instruction may take for a moment to build a string, together with all that the script holds. */
+    private static final long SHARED_PEAK_BYTES = 8 * SHARED_BYTES;
+
+    private static final long LONE_PEAK_BYTES = Math.min(8 * MAX_MEMORY_BYTES, HeapShare.LONE_SCRIPT.bytes() * 3 / 2);
+
+    /** A function of Lua has no more registers. */
+    private static final int MAX_OPERANDS = 250;
+
+    /** The memory is the process's, and so is this lock. It is fair, so that small scripts cannot keep a large one waiting. */
+    private static final ReadWriteLock MEMORY = new ReentrantReadWriteLock(true);
 
     /** Instructions that work on large strings are slow, so their number alone does not bound the time. */
     private static final Duration MAX_TIME = Duration.ofSeconds(5);
@@ -46,7 +62,35 @@ public final class Script {
 
     private final byte[] source;
     private final String sha1;
-    private final long maxMemoryBytes;
+
+    /** How many strings one instruction can join at most. */
+    private final int operands;
+
+    /** What a script works on. */
+    public interface Host {
+
+        /** Answers {@code redis.call}. */
+        Reply call(byte[][] request);
+
+        /** Answers {@code redis.acl_check_cmd}. It is empty for a request that the sidecar could not execute for anybody. */
+        Optional<Boolean> isAllowed(byte[][] request);
+
+        /** Takes back all calls so far, before the script is run again. */
+        void undo();
+
+        /** Returns how large the result may be if the script runs alone. */
+        long maxLoneResultBytes();
+    }
+
+    /** Why a run was refused. */
+    enum Obstacle {
+        /** The script may fit when it runs alone. */
+        MEMORY,
+        /** It has called a function that the sidecar has only in part. It may have another way for servers without that function. */
+        FUNCTION,
+        /** Another run would end alike. */
+        FINAL
+    }
 
     /**
      * How a run has ended.
@@ -55,11 +99,14 @@ public final class Script {
      */
     public record Outcome(Reply reply, boolean completed) {}
 
+    private record Conditions(boolean isAlone, boolean hidesExtras) {}
+
+    private record Attempt(Outcome outcome, Obstacle obstacle) {}
+
     public Script(Bytes source) {
         this.source = source.array();
         this.sha1 = sha1(this.source);
-        int operands = new String(this.source, ISO_8859_1).split("\\.\\.", -1).length;
-        this.maxMemoryBytes = Math.min(MAX_MEMORY_BYTES, MAX_JOINED_BYTES / Math.min(operands, 250));
+        this.operands = Math.min(new String(this.source, ISO_8859_1).split("\\.\\.", -1).length, MAX_OPERANDS);
     }
 
     /** Its name in EVALSHA, in lower case. */
@@ -76,15 +123,41 @@ public final class Script {
         return withInterpreter(this::load, Optional::of);
     }
 
-    /** @param commands answers the script's calls of {@code redis.call} */
-    public Outcome run(List<Bytes> keys, List<Bytes> arguments, Function<byte[][], Reply> commands) {
-        return withInterpreter(
-                lua -> {
-                    List.of("string", "table", "math", "debug").forEach(lua::openLibrary);
-                    lua.load(SANDBOX);
-                    return load(lua).map(Script::failed).orElseGet(() -> run(lua, keys, arguments, commands));
-                },
-                Script::failed);
+    /** Runs the script at most three times. The host keeps the calls of the last run. */
+    public Outcome run(List<Bytes> keys, List<Bytes> arguments, Host host) {
+        return run(List.of(keys, arguments), host, new Conditions(false, false)).outcome();
+    }
+
+    /** @param strings the keys and the arguments */
+    private Attempt run(List<List<Bytes>> strings, Host host, Conditions conditions) {
+        Attempt attempt = runOnce(strings, host, conditions);
+        if (attempt.obstacle() == Obstacle.MEMORY && !conditions.isAlone()) {
+            host.undo();
+            return run(strings, host, new Conditions(true, conditions.hidesExtras()));
+        }
+        if (attempt.obstacle() == Obstacle.FUNCTION && !conditions.hidesExtras()) {
+            host.undo();
+            Attempt without = run(strings, host, new Conditions(conditions.isAlone(), true));
+            // Only the first refusal knows the name of the function.
+            return without.obstacle() == Obstacle.FUNCTION ? attempt : without;
+        }
+        return attempt;
+    }
+
+    private Attempt runOnce(List<List<Bytes>> strings, Host host, Conditions conditions) {
+        Lock memory = conditions.isAlone() ? MEMORY.writeLock() : MEMORY.readLock();
+        memory.lock();
+        try {
+            return withInterpreter(
+                    lua -> {
+                        List.of("string", "table", "math", "debug").forEach(lua::openLibrary);
+                        lua.load(SANDBOX);
+                        return load(lua).map(Script::failed).orElseGet(() -> execute(lua, strings, host, conditions));
+                    },
+                    Script::failed);
+        } finally {
+            memory.unlock();
+        }
     }
 
     private static <T> T withInterpreter(Function<Lua, T> task, Function<Reply, T> refused) {
@@ -103,8 +176,7 @@ public final class Script {
             return Optional.of(new Reply.Failure(error + "bytecode is not accepted"));
         }
         if (source.length > 1 && source[0] == '#' && source[1] == '!') {
-            return Optional.of(
-                    refused("scripts cannot begin with a line of flags (#!)").reply());
+            return Optional.of(refusal("scripts cannot begin with a line of flags (#!)"));
         }
         ByteBuf text = PooledByteBufAllocator.DEFAULT.directBuffer(source.length + 1);
         try {
@@ -117,26 +189,36 @@ public final class Script {
         }
     }
 
-    private Outcome run(Lua lua, List<Bytes> keys, List<Bytes> arguments, Function<byte[][], Reply> commands) {
+    private Attempt execute(Lua lua, List<List<Bytes>> strings, Host host, Conditions conditions) {
         long deadlineNanos = System.nanoTime() + MAX_TIME.toNanos();
-        for (List<Bytes> strings : List.of(keys, arguments)) {
+        for (List<Bytes> list : strings) {
             LuaValues.pushFunctionOf(
                     lua,
-                    new Reply.Array(strings.stream().<Reply>map(Reply.Bulk::new).toList()));
+                    new Reply.Array(list.stream().<Reply>map(Reply.Bulk::new).toList()));
             lua.pCall(0, 1);
         }
-        push(lua, caller -> LuaValues.pushFunctionOf(caller, commands.apply(request(caller))));
+        push(lua, caller -> LuaValues.pushFunctionOf(caller, host.call(request(caller))));
+        push(lua, caller -> LuaValues.pushFunctionOf(caller, permission(host, request(caller))));
         push(lua, caller -> caller.push(sha1(LuaValues.bytes(caller, 1))));
         push(lua, caller -> caller.push(System.nanoTime() - deadlineNanos > 0));
         push(lua, caller -> caller.push(isQuickSearch(caller)));
         lua.push(MAX_INSTRUCTIONS);
-        lua.push(maxMemoryBytes);
-        lua.pCall(9, 3);
+        lua.push(conditions.isAlone() ? LONE_BYTES : SHARED_BYTES);
+        lua.push(conditions.isAlone() ? LONE_PEAK_BYTES : SHARED_PEAK_BYTES);
+        lua.push(operands);
+        lua.push(conditions.hidesExtras());
+        lua.pCall(13, 3);
         try {
-            return outcome(lua);
+            return outcome(lua, conditions.isAlone() ? Math.min(LONE_BYTES, host.maxLoneResultBytes()) : SHARED_BYTES);
         } catch (LuaValues.RefusedException e) {
-            return refused(String.valueOf(e.getMessage()));
+            return refused(String.valueOf(e.getMessage()), e.obstacle);
         }
+    }
+
+    private static Reply permission(Host host, byte[][] request) {
+        return host.isAllowed(request)
+                .<Reply>map(allowed -> allowed ? Reply.ONE : Reply.ZERO)
+                .orElse(Reply.NULL);
     }
 
     /** The sandbox passes the text, the pattern, the mode and the first position. */
@@ -169,27 +251,31 @@ public final class Script {
     }
 
     /** Reads the three results of the sandbox. */
-    private Outcome outcome(Lua lua) {
+    private Attempt outcome(Lua lua, long maxResultBytes) {
         boolean completed = lua.toBoolean(-3);
-        boolean hasLine = !lua.isNil(-1);
-        long line = lua.toInteger(-1);
+        boolean isRefusal = lua.type(-1) == Lua.LuaType.STRING;
+        String lineOrObstacle = completed ? "" : String.valueOf(lua.toString(-1));
         lua.pop(1);
-        Reply result = new LuaValues(lua, MAX_MEMORY_BYTES).pop(0);
+        Reply result = new LuaValues(lua, maxResultBytes).pop(0);
         if (completed) {
-            return new Outcome(result, true);
+            return new Attempt(new Outcome(result, true), Obstacle.FINAL);
         }
         String error = ((Reply.Bulk) result).value().utf8();
-        return hasLine
-                ? failed(new Reply.Failure(error + " script: " + sha1 + ", on @user_script:" + line + "."))
-                : refused(error);
+        return isRefusal
+                ? refused(error, Obstacle.valueOf(lineOrObstacle))
+                : failed(new Reply.Failure(error + " script: " + sha1 + ", on @user_script:" + lineOrObstacle + "."));
     }
 
-    private Outcome refused(String why) {
-        return failed(new Reply.Failure(Reply.Failure.UNSUPPORTED + why + ", and nothing was done; script: " + sha1));
+    private Attempt refused(String why, Obstacle obstacle) {
+        return new Attempt(new Outcome(refusal(why), false), obstacle);
     }
 
-    private static Outcome failed(Reply error) {
-        return new Outcome(error, false);
+    private Reply refusal(String why) {
+        return new Reply.Failure(Reply.Failure.UNSUPPORTED + why + ", and nothing was done; script: " + sha1);
+    }
+
+    private static Attempt failed(Reply error) {
+        return new Attempt(new Outcome(error, false), Obstacle.FINAL);
     }
 
     private static String sha1(byte[] bytes) {

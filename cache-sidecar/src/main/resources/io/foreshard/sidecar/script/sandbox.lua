@@ -1,39 +1,59 @@
 -- Runs one script of a client. The script sees only the globals that are listed here, so it reaches neither Java nor files nor the network.
--- Returns true and the script's result, or false, an error and the line at which it was raised. A refusal is an error without a line.
-local script, keys, arguments, command, sha1, is_overdue, is_quick, max_instructions, max_bytes = ...
+-- Returns true and the script's result, or false, an error and the line at which it was raised. A refusal has the name of a Script.Obstacle instead of a line.
+local script, keys, arguments, command, is_allowed, sha1, is_overdue, is_quick, max_instructions, max_bytes, max_peak_bytes, max_operands, hides_extras = ...
 -- The script can replace the functions of string, table and math, so the checks use only these copies.
 local max, abs = math.max, math.abs
 local sethook, getinfo, gcinfo, select, type, error, pcall = debug.sethook, debug.getinfo, gcinfo, select, type, error, pcall
+local getlocal = debug.getlocal
 local format, rep, gsub, find, match, gmatch = string.format, string.rep, string.gsub, string.find, string.match, string.gmatch
 local concat, sort, insert, remove = table.concat, table.sort, table.insert, table.remove
 
 local MAX_PATTERN_LENGTH, MAX_SHIFTED = 1024, 1e6
-local refusal
+local refusal, obstacle
 
-local function refuse(why)
-    refusal = refusal or why
+local function refuse(why, kind)
+    if not refusal then refusal, obstacle = why, kind or 'FINAL' end
     error(refusal, 0)
 end
 
-local function stop(limit)
-    refuse('the script exceeded its limit of ' .. limit)
+local function stop(limit, kind)
+    refuse('the script exceeded its limit of ' .. limit, kind)
 end
 
 -- Stands in for a function that Redis has. A script that went on without it would give a wrong answer.
 local function lacking(name)
-    return function() refuse("scripts cannot use '" .. name .. "'") end
+    return function() refuse("scripts cannot use '" .. name .. "'", 'FUNCTION') end
+end
+
+-- The library builds a string from pieces and through a buffer, and so briefly needs three times its size.
+local function fits(bytes)
+    return gcinfo() * 1024 + bytes <= max_bytes and gcinfo() * 1024 + 3 * bytes <= max_peak_bytes
 end
 
 local function reserve(bytes, caller)
-    if gcinfo() * 1024 + bytes > max_bytes then
+    if not fits(bytes) then
         collectgarbage()
         if is_overdue() then stop('time') end
-        if gcinfo() * 1024 + bytes > max_bytes then stop(caller and 'memory in ' .. caller or 'memory') end
+        if not fits(bytes) then stop(caller and 'memory in ' .. caller or 'memory', 'MEMORY') end
     end
+end
+
+-- One instruction can join many strings, which takes their size twice. Its operands are among the temporaries of the function that the hook has interrupted.
+local function reserve_join()
+    local bytes, index, name, value = 0, 1, getlocal(3, 1)
+    while name do
+        if name == '(*temporary)' and type(value) == 'string' then bytes = bytes + #value end
+        index = index + 1
+        name, value = getlocal(3, index)
+    end
+    if gcinfo() * 1024 + 2 * bytes <= max_peak_bytes then return end
+    collectgarbage()
+    if gcinfo() * 1024 + 2 * bytes > max_peak_bytes then stop('memory in a concatenation', 'MEMORY') end
 end
 
 -- It runs before every instruction, because a string can double in one. After a refusal every instruction fails, so pcall cannot hide that.
 local instructions, max_kib, line = 0, max_bytes / 1024, 1
+local max_unjoined_kib = max_peak_bytes / (1 + 2 * max_operands) / 1024
 local function hook(event, new_line)
     if event == 'line' then
         -- "return redis.call(...)" leaves no frame from which an error could learn its line. Following lines is slow, so it ends after a while.
@@ -45,6 +65,7 @@ local function hook(event, new_line)
     if refusal or instructions > max_instructions then stop('instructions') end
     if instructions % 64 == 0 and is_overdue() then stop('time') end
     if gcinfo() > max_kib then reserve(0) end
+    if max_operands > 1 and gcinfo() > max_unjoined_kib then reserve_join() end
 end
 
 -- No hook runs within a function of the library, so those that could take long or allocate much are checked before they start.
@@ -92,6 +113,14 @@ function string.rep(text, times)
     return rep(text, times)
 end
 
+for _, name in ipairs({'upper', 'lower', 'reverse'}) do
+    local convert = string[name]
+    string[name] = function(text)
+        reserve(length(text))
+        return convert(text)
+    end
+end
+
 function string.format(...)
     local parts, bytes = {...}, 0
     for i = 1, select('#', ...) do bytes = bytes + length(parts[i]) end
@@ -128,9 +157,24 @@ function table.remove(list, ...)
 end
 
 string.dump, string.gfind = lacking('string.dump'), string.gmatch
-table.foreach, table.foreachi = lacking('table.foreach'), lacking('table.foreachi')
 
-local function redis_pcall(...)
+-- The library's own versions would loop without the hook if they were given one of its functions.
+function table.foreach(entries, visit)
+    for key, value in pairs(entries) do
+        local result = visit(key, value)
+        if result ~= nil then return result end
+    end
+end
+
+function table.foreachi(list, visit)
+    for index = 1, #list do
+        local result = visit(index, rawget(list, index))
+        if result ~= nil then return result end
+    end
+end
+
+-- Passes a request to a function of the sidecar.
+local function send(receiver, ...)
     local request, bytes = {...}, 0
     if select('#', ...) == 0 then return {err = 'ERR Please specify at least one argument for this redis lib call'} end
     for i = 1, select('#', ...) do
@@ -140,7 +184,11 @@ local function redis_pcall(...)
     end
     reserve(bytes, 'a command')
     if is_overdue() then stop('time') end
-    return command(request)()
+    return receiver(request)()
+end
+
+local function redis_pcall(...)
+    return send(command, ...)
 end
 
 local redis = {
@@ -166,11 +214,22 @@ local redis = {
     setresp = function(version) if version ~= 2 then lacking('redis.setresp')() end end,
     set_repl = function(targets) if targets ~= 3 then lacking('redis.set_repl')() end end,
     REPL_NONE = 0, REPL_AOF = 1, REPL_SLAVE = 2, REPL_REPLICA = 2, REPL_ALL = 3,
-    acl_check_cmd = lacking('redis.acl_check_cmd'),
+    acl_check_cmd = function(...)
+        local answer = send(is_allowed, ...)
+        if type(answer) ~= 'number' then lacking('redis.acl_check_cmd')() end
+        return answer == 1
+    end,
     breakpoint = function() return false end,
     debug = function() end,
     REDIS_VERSION = '7.0.15', REDIS_VERSION_NUM = 0x07000f,
 }
+
+-- A script that asks whether a function exists takes its other way when these are gone. One that calls them without asking is refused, even inside pcall.
+if hides_extras then
+    string.dump, redis.setresp, redis.set_repl, redis.acl_check_cmd, redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = nil
+    redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE, redis.REPL_REPLICA, redis.REPL_ALL = nil
+    debug.setmetatable(nil, {__call = lacking('nil'), __metatable = false})
+end
 
 -- As in Redis, a script that catches the error of a command gets its text.
 local function caught(succeeded, first, ...)
@@ -224,7 +283,7 @@ end, function(failure)
 end)
 sethook()
 
-if refusal then return false, refusal end
+if refusal then return false, refusal, obstacle end
 if succeeded then return true, result end
 if type(result) == 'table' and type(rawget(result, 'err')) == 'string' then return false, rawget(result, 'err'), line end
 -- An error that arises in this file, such as a stack overflow in the hook, starts with a position that means nothing to the client.
