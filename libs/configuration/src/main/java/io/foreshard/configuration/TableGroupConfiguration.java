@@ -45,7 +45,13 @@ public record TableGroupConfiguration(
                 value = "true",
                 text =
                         "Whether an old copy leaves the application's tables right after the move, and waits for its deletion in Foreshard's schema")
-        boolean setAside)
+        boolean setAside,
+
+        @Setting(
+                value = "false",
+                text =
+                        "Whether a group that release 0.3 or an earlier one has first installed gets the checks that were added since. Later groups always have them")
+        boolean strict)
         implements Serializable {
 
     public TableGroupConfiguration {
@@ -59,7 +65,7 @@ public record TableGroupConfiguration(
     /** A group with the defaults of all other options. */
     public TableGroupConfiguration(
             String name, String key, List<GroupedTable> tables, List<String> stay, List<String> shared) {
-        this(name, key, tables, stay, shared, List.of(), List.of(), true);
+        this(name, key, tables, stay, shared, List.of(), List.of(), true, false);
     }
 
     /** A group beside which no table stays on purpose or is shared. */

@@ -132,7 +132,8 @@ public final class TableOwner {
                 group.shared(),
                 group.ignore(),
                 group.lookUps(),
-                group.setAside());
+                group.setAside(),
+                group.strict());
     }
 
     private static Set<String> schemas(TableGroupConfiguration group) {

@@ -22,9 +22,16 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             SELECT foreshard_tables.require_unreferenced(a.name, a.customer, foreshard_tables.all_rows(a.name, a.customer))
             FROM (VALUES (?::text, ?::text)) AS a(name, customer)""";
 
+    /**
+     * Release 0.3 erased beside unlisted tables, so a lenient group is refused only if such a table names this customer; rows that reference the customer have
+     * refused before. The functions of release 0.4 lack {@code is_lenient}, so this reads the settings.
+     */
     private static final String REQUIRE_LISTED = """
             SELECT foreshard_tables.refuse(min(problem || '; ' || remedy))
-            FROM foreshard_tables.obstacles(foreshard_tables.installed(?)) WHERE effect = 'UNLISTED'""";
+            FROM (VALUES (?::text, ?::text)) AS a(name, customer), foreshard_tables.installed(a.name) settings, foreshard_tables.obstacles(settings)
+            WHERE effect = 'UNLISTED' AND (NOT settings @> '{"is_upgraded": true}' OR settings @> '{"is_strict": true}' OR EXISTS (
+                SELECT FROM foreshard_tables.tables_naming(a.name, a.customer) named
+                WHERE starts_with(named || ' ', (SELECT format('%s.%I ', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = subject))))""";
 
     private static final String CLOSE = """
             INSERT INTO foreshard_tables.owner AS o (table_group, customer, role, epoch, fence_epoch, closed, copied)
@@ -75,7 +82,9 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             Statements.call(connection, REQUIRE_UNREFERENCED, item.itemId(), item.customerId());
             // The message has to name the table as foreshard.yaml would.
             Statements.run(connection, "SET LOCAL search_path TO DEFAULT");
-            return Statements.call(connection, REQUIRE_LISTED, item.itemId());
+            return Scripts.keepsMeaning(connection)
+                    ? Statements.call(connection, REQUIRE_LISTED, item.itemId(), item.customerId())
+                    : 0;
         });
     }
 

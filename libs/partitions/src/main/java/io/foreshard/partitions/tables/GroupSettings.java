@@ -10,7 +10,6 @@ import io.foreshard.partitions.postgres.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Writes a group as the JSON object that {@code obstacles.sql} describes. */
@@ -19,7 +18,9 @@ final class GroupSettings {
 
     private GroupSettings() {}
 
-    static String of(Connection connection, TableGroupConfiguration group, String mover) throws SQLException {
+    /** @param elsewhere the group's origin as the other partitions know it */
+    static String of(Connection connection, TableGroupConfiguration group, String mover, GroupOrigin elsewhere)
+            throws SQLException {
         ObjectNode settings = new ObjectMapper().createObjectNode();
         settings.put("key", group.key()).put("mover", mover).put("may_silence", maySilence(connection, mover));
         ArrayNode tables = settings.putArray("tables");
@@ -44,6 +45,9 @@ final class GroupSettings {
         group.shared().forEach(table -> shared.add(quoted(table)));
         addOptions(settings, group);
         addRecorded(settings, connection, group.name());
+        GroupOrigin origin = GroupOrigin.of(connection, group.name()).older(elsewhere);
+        settings.put("is_upgraded", origin != GroupOrigin.RECENT)
+                .put("predates_meaning", origin == GroupOrigin.PREDATES_MEANING);
         return settings.toString();
     }
 
@@ -66,7 +70,7 @@ final class GroupSettings {
 
     private static void addOptions(ObjectNode settings, TableGroupConfiguration group) {
         group.ignore().forEach(settings.putArray("ignore")::add);
-        settings.put("sets_aside", group.setAside());
+        settings.put("sets_aside", group.setAside()).put("is_strict", group.strict());
         ObjectNode lookUps = settings.putObject("look_ups");
         group.lookUpColumns()
                 .forEach(one -> lookUps.putObject(one.name())
@@ -77,19 +81,23 @@ final class GroupSettings {
 
     /** Adds what an earlier installation has recorded, so that a check judges as the moves do. */
     private static void addRecorded(ObjectNode settings, Connection connection, String group) throws SQLException {
-        if (!isReadable(connection, "foreshard_tables.table_group")
-                || Statements.text(
-                                connection, "SELECT min(name) FROM foreshard_tables.table_group WHERE name = ?", group)
-                        .isEmpty()) {
+        if (!isInstalled(connection, group)) {
             return;
         }
-        settings.put("installed", group).put("is_upgraded", true);
+        settings.put("installed", group);
         if (isReadable(connection, "foreshard_tables.group_options")) {
-            String query =
-                    "SELECT key, value FROM foreshard_tables.group_options, jsonb_each(options) WHERE table_group = ? AND key IN ('known', 'is_upgraded')";
-            Statements.list(connection, query, row -> Map.entry(row.getString(1), row.getString(2)), group)
-                    .forEach(field -> settings.putRawValue(field.getKey(), new RawValue(field.getValue())));
+            String query = "SELECT min(options ->> 'known') FROM foreshard_tables.group_options WHERE table_group = ?";
+            Statements.text(connection, query, group)
+                    .ifPresent(known -> settings.putRawValue("known", new RawValue(known)));
         }
+    }
+
+    /** Whether the current user can see that the group is installed. */
+    static boolean isInstalled(Connection connection, String group) throws SQLException {
+        return isReadable(connection, "foreshard_tables.table_group")
+                && Statements.text(
+                                connection, "SELECT min(name) FROM foreshard_tables.table_group WHERE name = ?", group)
+                        .isPresent();
     }
 
     static boolean isReadable(Connection connection, String table) throws SQLException {

@@ -39,15 +39,18 @@ final class Scripts {
             """;
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 3;
+    private static final int REVISION = 4;
 
     /** The first revision that sets old copies aside, advances sequences and records the options of a group. */
     private static final int KEEPS_MEANING = 3;
 
+    /** The first revision under which a group keeps the rules of the release that first installed it. */
+    private static final int KNOWS_LENIENCE = 4;
+
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
-            List.of(resource("step-1.sql"), resource("step-2.sql")),
+            List.of(resource("step-1.sql"), resource("step-2.sql"), resource("step-3.sql")),
             REVISION,
             functions());
 
@@ -58,12 +61,18 @@ final class Scripts {
         return SQL.hasRevision(connection, KEEPS_MEANING);
     }
 
+    /** The check runs before the installation is upgraded. */
+    static boolean knowsLenience(Connection connection) throws SQLException {
+        return SQL.hasRevision(connection, KNOWS_LENIENCE);
+    }
+
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
     private static String functions() {
         return Stream.of(
                         "fence",
                         "catalog",
                         "meaning",
+                        "lenience",
                         "aside",
                         "proof",
                         "shared",

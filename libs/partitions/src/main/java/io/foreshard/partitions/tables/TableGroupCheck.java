@@ -23,6 +23,7 @@ public final class TableGroupCheck {
     private final Map<String, Map<PartitionId, Sequence>> sequences = new TreeMap<>();
 
     private final Map<String, Map<PartitionId, String>> locales = new TreeMap<>();
+    private final Map<PartitionId, List<String>> uncompared = new LinkedHashMap<>();
 
     /** Looks at one partition. */
     public void add(PartitionId id, TableGroupInstallation installation) {
@@ -32,6 +33,7 @@ public final class TableGroupCheck {
                 .forEach((name, value) ->
                         locales.computeIfAbsent(name, first -> new TreeMap<>()).put(id, value));
         columns.put(id, survey.columns());
+        survey.uncompared().ifPresent(facts -> uncompared.put(id, facts));
         for (Sequence sequence : survey.sequences()) {
             sequences
                     .computeIfAbsent(sequence.name(), name -> new LinkedHashMap<>())
@@ -47,12 +49,23 @@ public final class TableGroupCheck {
             here.addAll(missingColumns(columns.getOrDefault(id, List.of())));
             here.addAll(sequenceWarnings());
             here.addAll(localeWarnings());
+            here.addAll(uncomparedDifferences(uncompared.getOrDefault(id, List.of())));
             here.stream()
                     .distinct()
                     .forEach(finding -> all.computeIfAbsent(finding, first -> new ArrayList<>())
                             .add(id));
         });
         return all;
+    }
+
+    private List<Finding> uncomparedDifferences(List<String> here) {
+        return here.stream()
+                .filter(fact -> !uncompared.values().stream().allMatch(there -> there.contains(fact)))
+                .map(fact -> new Finding(
+                        Severity.WARNING,
+                        "customers move although the partitions differ: " + fact + ", unlike in another partition",
+                        TableSurvey.BECOME_STRICT))
+                .toList();
     }
 
     private List<Finding> missingColumns(List<Column> here) {

@@ -85,6 +85,7 @@ public final class TableGroupInstallation implements AutoCloseable {
     private final TableGroupConfiguration group;
     private final String mover;
     private final PostgresPool pool;
+    private volatile GroupOrigin origin = GroupOrigin.RECENT;
 
     /**
      * @param options of the partition, with the user who owns the tables
@@ -95,6 +96,21 @@ public final class TableGroupInstallation implements AutoCloseable {
         this.group = group;
         this.mover = mover;
         this.pool = new PostgresPool(this.options);
+    }
+
+    /**
+     * Lets each of these partitions check and install the group by the rules of the oldest among them. Partitions with different rules would exchange no
+     * customers, and one that has joined since an upgrade does not know the group's origin by itself.
+     */
+    public static void shareOrigin(Collection<TableGroupInstallation> partitions) {
+        GroupOrigin oldest = partitions.stream()
+                .map(one -> one.pool.read(connection -> GroupOrigin.of(connection, one.group())))
+                .reduce(GroupOrigin.RECENT, GroupOrigin::older);
+        partitions.forEach(one -> one.origin = oldest);
+    }
+
+    private String settings(Connection connection) throws SQLException {
+        return GroupSettings.of(connection, group, mover, origin);
     }
 
     public String group() {
@@ -118,7 +134,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                 Scripts.literal(group.name()),
                 Scripts.literal(options.id().name()),
                 home.map(PartitionId::name).map(Scripts::literal).orElse("NULL"),
-                Scripts.literal(pool.read(connection -> GroupSettings.of(connection, group, mover))));
+                Scripts.literal(pool.read(this::settings)));
         return List.of(
                 ONE_AT_A_TIME + Scripts.SQL.stepsScript(),
                 AFTER_COPIES + ONE_AT_A_TIME + Scripts.SQL.functionsScript() + "SELECT foreshard_tables.install("
@@ -169,7 +185,7 @@ public final class TableGroupInstallation implements AutoCloseable {
                     connection,
                     "SELECT foreshard_tables.installation_fault(?, ?::jsonb)",
                     group.name(),
-                    GroupSettings.of(connection, group, mover));
+                    settings(connection));
         });
     }
 
@@ -178,7 +194,7 @@ public final class TableGroupInstallation implements AutoCloseable {
         try (Connection connection = pool.bulkConnection()) {
             Statements.run(
                     connection, "SET enable_seqscan = on; SET lock_timeout = '5s'; SET statement_timeout = '10min'");
-            return TableSurvey.of(connection, GroupSettings.of(connection, group, mover));
+            return TableSurvey.of(connection, group.name(), settings(connection));
         } catch (SQLException e) {
             throw PostgresFailures.answering(options, true, e);
         }
@@ -231,7 +247,7 @@ public final class TableGroupInstallation implements AutoCloseable {
     }
 
     List<Sequence> sequences() {
-        return pool.read(connection -> TableSurvey.sequences(connection, GroupSettings.of(connection, group, mover)));
+        return pool.read(connection -> TableSurvey.sequences(connection, settings(connection)));
     }
 
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the tables of a group look like in one partition, whether or not the fence is installed there. Immutable.
@@ -16,13 +17,23 @@ import java.util.Map;
  * @param findings those that need no look at another partition
  * @param columns those that migrations copy
  * @param locale the settings that give equal rows another meaning, by name
+ * @param uncompared what the moves of a strict group would compare and those of this group do not, as sentences; empty if that is not known
  */
-record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> sequences, Map<String, String> locale) {
+record TableSurvey(
+        List<Finding> findings,
+        List<Column> columns,
+        List<Sequence> sequences,
+        Map<String, String> locale,
+        Optional<List<String>> uncompared) {
+
+    static final String BECOME_STRICT =
+            "this group keeps the rules of an earlier release; to have moves check this, set strict: true and run foreshard tables install";
 
     /** The installation repairs GRANT by itself, and SILENCE is no obstacle. */
     private static final String OBSTACLES = """
             WITH o AS (%s)
-            SELECT CASE effect WHEN 'UPDATE' THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
+            SELECT CASE WHEN effect IN ('UPDATE', 'WAIVED') THEN 'WARNING' ELSE 'BLOCKS' END, problem, remedy
+            FROM o WHERE effect NOT IN ('GRANT', 'SILENCE', 'RECORDED')
             UNION ALL
             SELECT 'NOTE', 'these tables are in no list, and the installation records that their rows stay: '
                 || string_agg(subject::regclass::text, ', ' ORDER BY subject::regclass::text COLLATE "C"), 'add those that hold rows of customers to the tables of the group'
@@ -86,7 +97,7 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
     private record Unvalidated(String table, String constraint, String violationQuery) {}
 
     /** @param settings see {@link GroupSettings} */
-    static TableSurvey of(Connection connection, String settings) throws SQLException {
+    static TableSurvey of(Connection connection, String group, String settings) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String query : List.of(
                 OBSTACLES.formatted(Scripts.query("obstacles.sql", settings)), Scripts.query("advice.sql", settings))) {
@@ -103,6 +114,18 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
             findings.addAll(violations(connection, check));
         }
         findings.addAll(strandedRows(connection, settings));
+        Optional<List<String>> uncompared = Optional.empty();
+        if (findings.stream().noneMatch(Finding::blocks)
+                && GroupSettings.isInstalled(connection, group)
+                && Scripts.knowsLenience(connection)) {
+            findings.addAll(Statements.list(
+                    connection,
+                    "SELECT foreshard_tables.uncompared_references(?)",
+                    row -> new Finding(Severity.WARNING, row.getString(1), BECOME_STRICT),
+                    group));
+            uncompared = Optional.of(Statements.list(
+                    connection, "SELECT foreshard_tables.uncompared_facts(?)", row -> row.getString(1), group));
+        }
         return new TableSurvey(
                 findings,
                 Statements.list(
@@ -117,7 +140,8 @@ record TableSurvey(List<Finding> findings, List<Column> columns, List<Sequence> 
                                 .orElseThrow()
                                 .replace("Etc/", ""),
                         "collation",
-                        Statements.text(connection, COLLATION).orElseThrow()));
+                        Statements.text(connection, COLLATION).orElseThrow()),
+                uncompared);
     }
 
     /** Listing a table brings none of its rows to the customers who have moved before. */

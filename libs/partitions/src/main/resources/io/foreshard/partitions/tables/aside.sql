@@ -80,7 +80,7 @@ END
 $$;
 
 -- Puts the rows that were set aside back into the tables, for a repair that makes this partition the home again. The result says whether they have missed a
--- schema migration, which may have changed the rows of the other customers.
+-- schema migration, which may have changed the rows of the other customers. A new column shows one that no history records.
 CREATE OR REPLACE FUNCTION foreshard_tables.bring_back(p_group text, p_customer text) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_copy foreshard_tables.old_copy := (SELECT c FROM foreshard_tables.old_copy c WHERE table_group = p_group AND customer = p_customer);
@@ -103,6 +103,7 @@ BEGIN
         PERFORM foreshard_tables.refuse(format('not all rows of customer %s in foreshard_tables.old_row would be that customer''s in the tables; '
             'correct the group in foreshard.yaml, and run foreshard tables install', p_customer));
     END IF;
-    RETURN v_rows > 0 AND v_copy.history <> foreshard_tables.history(p_group);
+    RETURN v_rows > 0 AND (v_copy.history <> foreshard_tables.history(p_group)
+        OR EXISTS (SELECT FROM jsonb_each(v_copy.layout) l, foreshard_tables.table_columns(l.key) c WHERE NOT l.value -> 'columns' ? c.name));
 END
 $$;

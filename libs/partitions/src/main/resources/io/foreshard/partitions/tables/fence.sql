@@ -89,7 +89,8 @@ BEGIN
                 -- Only the partition in which customers start knows whether one is new, so no other may create it, even if a policy allows no other.
                 RAISE EXCEPTION USING ERRCODE = 'FS001', DETAIL = coalesce(o.successor, o.left_for, nullif(g.home, g.partition), ''),
                     MESSAGE = format('customer %s of %s is not at home here', p_customer, p_group),
-                    HINT = format(CASE WHEN EXISTS (SELECT FROM foreshard_tables.away WHERE table_group = p_group AND customer = p_customer)
+                    HINT = format(CASE WHEN EXISTS (SELECT FROM foreshard_tables.owner
+                            WHERE table_group = p_group AND customer = p_customer AND role = 'RELEASED' AND copied IS NOT NULL)
                         THEN 'Ask a sidecar for the home. The old copy here goes after the cooldown. Until then, a statement about many customers needs '
                             'WHERE foreshard_tables.is_home(%2$L, KEY), and a deletion that cascades into the old copy has to wait.'
                         ELSE 'Ask a sidecar for the home. If the customer is new, run: foreshard tables sign-up %s:%s --region REGION' END,

@@ -75,17 +75,20 @@ $$;
 -- The part of group_options that comes from the configuration.
 CREATE OR REPLACE FUNCTION foreshard_tables.configured_options(p_settings jsonb) RETURNS jsonb LANGUAGE sql STABLE AS $$
     SELECT jsonb_build_object('patterns', coalesce(p_settings -> 'patterns', '[]'), 'ignore', coalesce(p_settings -> 'ignore', '[]'),
-        'sets_aside', p_settings -> 'sets_aside', 'look_ups', (
+        'sets_aside', p_settings -> 'sets_aside', 'is_strict', p_settings @> '{"is_strict": true}', 'look_ups', (
         SELECT coalesce(jsonb_object_agg(key, value || jsonb_build_object('table', foreshard_tables.qualified(value ->> 'table'))), '{}')
         FROM jsonb_each(p_settings -> 'look_ups')))
 $$;
 
 -- The first installation takes the tables that it finds as classified, so that only later ones stop the moves. An upgrade does so with free sequences too.
+-- All partitions need the same rules, so one that joins an upgraded group takes the group's origin from the settings.
 CREATE OR REPLACE FUNCTION foreshard_tables.record_options(p_group text, p_settings jsonb) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-    v_upgrade jsonb := jsonb_build_object('is_upgraded', EXISTS (SELECT FROM foreshard_tables.table_group WHERE name = p_group));
+    v_is_installed boolean := EXISTS (SELECT FROM foreshard_tables.table_group WHERE name = p_group);
+    v_origin jsonb := (SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(p_settings) WHERE key IN ('is_upgraded', 'predates_meaning') AND value = 'true');
+    v_upgrade jsonb := jsonb_build_object('is_upgraded', v_is_installed, 'predates_meaning', v_is_installed) || v_origin;
 BEGIN
-    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) WHERE table_group = p_group;
+    UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) || v_origin WHERE table_group = p_group;
     IF NOT FOUND THEN
         INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || v_upgrade || jsonb_build_object('known', ARRAY(
             SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid IN (
@@ -99,7 +102,7 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.catch_up_on_departures(p_group text) RETURNS void LANGUAGE sql AS $$
     SELECT foreshard_tables.forget_old_copy(p_group, customer) FROM foreshard_tables.old_copy c JOIN foreshard_tables.owner o USING (table_group, customer)
     WHERE table_group = p_group AND (o.copied IS NULL OR o.arrived > coalesce(c.arrived, '-infinity'));
-    SELECT foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.away WHERE table_group = p_group;
+    SELECT foreshard_tables.note_departure(p_group, customer) FROM foreshard_tables.owner WHERE table_group = p_group AND role = 'RELEASED' AND copied IS NOT NULL;
 $$;
 
 -- Puts the fence on the tables of a group, in place of an earlier one. p_settings is the parameter of obstacles(). Its tables are, for example,
@@ -171,7 +174,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.installation_fault(p_group text, p_s
         SELECT 'the tables under shared: are other ones than at the installation'
         WHERE foreshard_tables.shared_tables(p_group) <> foreshard_tables.configured_shared(p_settings)
     ), (
-        SELECT 'ignore:, lookUps:, setAside: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
+        SELECT 'ignore:, lookUps:, setAside:, strict: or the patterns of stay: have changed since the installation' FROM foreshard_tables.group_options
         WHERE table_group = p_group AND options <> options || foreshard_tables.configured_options(p_settings)
     ), (SELECT min(problem) FROM foreshard_tables.obstacles(p_settings) WHERE effect = 'GRANT'))
 $$;

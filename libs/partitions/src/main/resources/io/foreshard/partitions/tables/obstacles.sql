@@ -2,19 +2,22 @@
 -- anything is installed, and as the function foreshard_tables.obstacles in every move and every deletion.
 -- Its parameter is a JSON object. tables: as for foreshard_tables.install(); key, stay and shared: as in the configuration; mover: the role that migrations use;
 -- may_silence: whether that role may set session_replication_role; patterns: those of stay, for LIKE; known: the unlisted tables that the first
--- installation has found, or null before it; is_upgraded: whether a release that recorded none has installed the group first.
+-- installation has found, or null before it; is_upgraded: whether a release that recorded none has installed the group first;
+-- predates_meaning: whether release 0.4 has never installed such a group; is_strict: strict in the configuration. lenience.sql says what follows from these.
 -- The effect of a finding is one of these:
 --   ALL      nothing moves, and no old copy is deleted
 --   MOVES    nothing moves
 --   UNLISTED as MOVES, and no customer is erased
 --   RECORDED the first installation adds the subject to known
+--   WAIVED   nothing is refused, because the release that first installed the group did not refuse it
 --   GRANT    as ALL, but the current user can run the remedy, and the installation does
 --   UPDATE   a move cannot update rows of the subject, which only the copy of a large customer may need
 --   SILENCE  moves have to switch off the application's triggers and rules, and may
 WITH RECURSIVE parameter AS (
-    SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id
+    SELECT p.*, (SELECT oid FROM pg_roles WHERE rolname = p.mover) AS mover_id,
+        p.is_upgraded AND p.is_strict IS NOT TRUE AS is_lenient, p.predates_meaning AND p.is_strict IS NOT TRUE AS skips_meaning
     FROM jsonb_to_record($1) AS p (tables jsonb, key text, stay text[], shared text[], mover text, may_silence boolean,
-        patterns text[], known text[], is_upgraded boolean)
+        patterns text[], known text[], is_upgraded boolean, predates_meaning boolean, is_strict boolean)
 ), given AS (
     SELECT t.name AS written, to_regclass(t.name) AS id, t.key, to_regclass(t.through) AS parent
     FROM parameter, ROWS FROM (jsonb_to_recordset(tables) AS (name text, key text, through text)) t
@@ -217,7 +220,7 @@ UNION ALL
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
     FROM parameter, unlisted WHERE has_key
     UNION ALL
-    SELECT CASE WHEN known IS NULL THEN 'RECORDED' ELSE 'UNLISTED' END, id,
+    SELECT CASE WHEN known IS NULL THEN 'RECORDED' WHEN is_lenient THEN 'WAIVED' ELSE 'UNLISTED' END, id,
         format('table %s is new and in no list of the group, so it may hold rows of customers that would stay behind', id),
         'add it to tables:, shared: or stay:, and run foreshard tables install'
     FROM parameter, unlisted
@@ -225,9 +228,10 @@ UNION ALL
         AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = id)
         AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = id AND deptype = 'e')
     UNION ALL
-    SELECT 'MOVES', id, format('column %s of %s holds numbers of transactions, which mean nothing on another server', name, id),
+    SELECT CASE WHEN skips_meaning THEN 'WAIVED' ELSE 'MOVES' END, id,
+        format('column %s of %s holds numbers of transactions, which mean nothing on another server', name, id),
         'list the table under stay:, or order its rows by a sequence'
-    FROM contained WHERE type IN ('xid'::regtype, 'xid8'::regtype, 'pg_snapshot'::regtype, 'txid_snapshot'::regtype)
+    FROM parameter, contained WHERE type IN ('xid'::regtype, 'xid8'::regtype, 'pg_snapshot'::regtype, 'txid_snapshot'::regtype)
     UNION ALL
     SELECT 'MOVES', p.root, format('table %s is filled by a subscription, whose rows would keep arriving here after a move', p.root),
         'take it out of the subscription, or list it under stay:'

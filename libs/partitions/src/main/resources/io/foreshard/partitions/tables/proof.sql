@@ -90,7 +90,8 @@ $$;
 
 -- Refuses unless the tables are safe as they are now, and keeps them so: until the transaction ends, nobody can give them a trigger, a rule, a policy,
 -- a column or a foreign key. Returns the findings that refuse nothing. p_deletes: the caller only deletes an old copy.
-CREATE OR REPLACE FUNCTION foreshard_tables.require_safe(p_group text, p_deletes boolean) RETURNS jsonb LANGUAGE plpgsql AS $$
+-- p_is_empty: the customer has no rows, as at a sign-up, so none can stay behind in a new table.
+CREATE OR REPLACE FUNCTION foreshard_tables.require_safe(p_group text, p_deletes boolean, p_is_empty boolean) RETURNS jsonb LANGUAGE plpgsql AS $$
 DECLARE
     v_unlocked text;
     v_obstacles text[];
@@ -105,13 +106,18 @@ BEGIN
     END;
     SELECT array_agg(o.problem || '; ' || o.remedy) FILTER (WHERE o.effect IN ('ALL', 'GRANT') OR o.effect IN ('MOVES', 'UNLISTED') AND NOT p_deletes),
         coalesce(jsonb_agg(o) FILTER (WHERE o.effect IN ('UPDATE', 'SILENCE')), '[]')
-    INTO v_obstacles, v_others FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group)) o;
+    INTO v_obstacles, v_others
+    FROM foreshard_tables.obstacles(foreshard_tables.installed(p_group) || CASE WHEN p_is_empty THEN '{"known": null}' ELSE '{}' END::jsonb) o;
     PERFORM foreshard_tables.refuse(coalesce(
         v_obstacles[1] || coalesce(' (foreshard tables check shows ' || nullif(cardinality(v_obstacles) - 1, 0) || ' more)', ''),
         foreshard_tables.fence_fault(p_group) || '; run foreshard tables install', v_unlocked));
     PERFORM foreshard_tables.fix_settings();
     RETURN v_others;
 END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.require_safe(p_group text, p_deletes boolean) RETURNS jsonb LANGUAGE sql AS $$
+    SELECT foreshard_tables.require_safe(p_group, p_deletes, false)
 $$;
 
 -- A customer whose rows are hidden must not look like one without rows.

@@ -222,7 +222,7 @@ DECLARE
     v_frozen boolean := EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer AND role = 'FROZEN');
     v_export jsonb;
 BEGIN
-    PERFORM foreshard_tables.require_safe(p_group, false);
+    PERFORM foreshard_tables.require_safe(p_group, false, (foreshard_tables.state(p_group, p_customer, 1)).held_rows = 0);
     v_export := foreshard_tables.snapshot(p_group, p_customer, p_limit, p_bytes);
     IF v_frozen THEN
         PERFORM foreshard_tables.record_copied(p_group, p_customer, v_export -> 'manifest');
@@ -232,14 +232,19 @@ END
 $$;
 
 -- The target's part begins: it checks the tables against those of the source, and deletes what an earlier stay has left.
-CREATE OR REPLACE FUNCTION foreshard_tables.begin_arrival(p_group text, p_customer text, p_definition jsonb) RETURNS void LANGUAGE plpgsql AS $$
+-- p_is_empty: no row arrives, as at a sign-up, so the tables only have to be safe for that deletion.
+CREATE OR REPLACE FUNCTION foreshard_tables.begin_arrival(p_group text, p_customer text, p_definition jsonb, p_is_empty boolean) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM foreshard_tables.refuse('the source has the fence of an earlier release; run foreshard tables install') WHERE p_definition IS NULL;
-    PERFORM foreshard_tables.begin_writing(p_group, p_customer, false);
-    PERFORM set_config('foreshard.history', foreshard_tables.history(p_group)::text, true);
+    PERFORM foreshard_tables.begin_writing(p_group, p_customer, p_is_empty, 'arrive');
+    PERFORM set_config('foreshard.history', foreshard_tables.compared_history(p_group)::text, true);
     PERFORM foreshard_tables.require_definition(p_group, p_definition);
     PERFORM foreshard_tables.delete_old_copy(p_group, p_customer);
 END
+$$;
+
+CREATE OR REPLACE FUNCTION foreshard_tables.begin_arrival(p_group text, p_customer text, p_definition jsonb) RETURNS void LANGUAGE sql AS $$
+    SELECT foreshard_tables.begin_arrival(p_group, p_customer, p_definition, false)
 $$;
 
 -- Compares all rows of the customer here with the source's evidence. From then on the setting foreshard.arrived is their manifest.
@@ -254,7 +259,7 @@ $$;
 -- Takes what export_rows() of another partition has returned.
 CREATE OR REPLACE FUNCTION foreshard_tables.import_rows(p_group text, p_customer text, p_export jsonb) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM foreshard_tables.begin_arrival(p_group, p_customer, p_export -> 'definition');
+    PERFORM foreshard_tables.begin_arrival(p_group, p_customer, p_export -> 'definition', (p_export -> 'rows' = '{}') IS TRUE);
     PERFORM foreshard_tables.require_separate_sequences(p_group, p_export -> 'sequences');
     PERFORM foreshard_tables.run_together(foreshard_tables.insertions(p_group,
         ARRAY(SELECT name FROM foreshard_tables.member WHERE table_group = p_group) || foreshard_tables.shared_tables(p_group), p_export -> 'rows'), p_export -> 'rows');

@@ -2,6 +2,7 @@
 
 -- The sequences of counters(), each with its definition and position, as a JSON object. is_free: it fills no column; is_unique: two partitions must not
 -- give out the same number. An upgrade has listed the free sequences that it found, since their users may keep the numbers apart in another way.
+-- In a lenient group, that holds for later ones too.
 -- It runs with the rights of the tables' owner, since the partition's role has none on sequences.
 CREATE OR REPLACE FUNCTION foreshard_tables.sequences(p_group text) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -14,6 +15,7 @@ BEGIN
     FOR v_sequence IN
         SELECT s.seqrelid::regclass::text AS name, s.seqstart AS start, s.seqincrement AS increment, s.seqmin AS min, s.seqmax AS max,
             bool_or(c.relation IS NULL) AS is_free, bool_or(CASE WHEN c.relation IS NULL THEN (v_settings -> 'known' ? s.seqrelid::regclass::text) IS FALSE
+                    AND NOT foreshard_tables.is_lenient(p_group)
                 ELSE EXISTS (SELECT FROM pg_index WHERE indrelid = c.relation AND indisunique AND indnkeyatts = 1 AND indkey[0] = c.number) END) AS is_unique
         FROM foreshard_tables.counters(v_settings) c JOIN pg_sequence s ON s.seqrelid = c.sequence GROUP BY 1, 2, 3, 4, 5
     LOOP

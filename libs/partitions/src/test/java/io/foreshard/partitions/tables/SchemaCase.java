@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * --! case NAME                 begins a case; "privileged" in the name gives migrations the rights that need a superuser
  * --! group KEY TABLE...        a table is NAME, NAME(COLUMN), NAME&gt;PARENT, -NAME if it stays, or +NAME if it is shared;
- *                               !NAME is ignored, and ?NAME a look-up
+ *                               !NAME is ignored, and ?NAME a look-up; =strict sets strict, and =inPlace clears setAside
  * --! customer ID               whom to move; default 1
  * --! large                     from here on, every customer is copied as a large one
  * --! a|b|both [postgres]       the SQL that follows runs there, as the tables' owner or as a superuser
@@ -249,7 +249,8 @@ final class SchemaCase {
                 marked(words, "+"),
                 marked(words, "!"),
                 marked(words, "?"),
-                true);
+                !words.contains("=inPlace"),
+                words.contains("=strict"));
     }
 
     private static List<String> marked(List<String> words, String mark) {

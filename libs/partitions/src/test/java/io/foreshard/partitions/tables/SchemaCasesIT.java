@@ -40,6 +40,7 @@ class SchemaCasesIT {
                         "cooldown",
                         "aside",
                         "meaning",
+                        "upgraded",
                         "database")
                 .map(topic -> dynamicContainer(topic, cases(topic)));
     }

@@ -10,7 +10,7 @@ class ScriptsTest {
     @Test
     void changedFunctionsHaveANewRevision() {
         assertEquals(
-                "3 1d30db5aa86dd85d",
+                "4 6bf7e83bf6681ae5",
                 Scripts.SQL.revision() + " " + Scripts.SQL.checksum(),
                 "raise Scripts.REVISION, and then record both here");
     }
@@ -18,5 +18,6 @@ class ScriptsTest {
     @Test
     void aStepThatDatabasesHaveTakenStaysAsItIs() {
         assertEquals(-733960642, Scripts.SQL.steps().get(0).hashCode(), "put the change into a new step");
+        assertEquals(166701035, Scripts.SQL.steps().get(1).hashCode(), "put the change into a new step");
     }
 }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Two PostgreSQL servers for many schemas, one after the other. The role {@code app} owns the tables of the group {@code g}, whose customers begin in
@@ -100,20 +101,22 @@ final class TwoRegions implements AutoCloseable {
 
     Set<Finding> check(TableGroupConfiguration group) {
         TableGroupCheck check = new TableGroupCheck();
-        for (PartitionId id : BOTH) {
-            try (TableGroupInstallation installation = installation(id, group)) {
-                check.add(id, installation);
-            }
-        }
+        forEachInstallation(group, check::add);
         return check.findings().keySet();
     }
 
     /** Without the check of the command line, so that the moves themselves have to refuse. */
     void install(TableGroupConfiguration group) {
-        for (PartitionId id : BOTH) {
-            try (TableGroupInstallation installation = installation(id, group)) {
-                installation.install(Optional.of(A));
-            }
+        forEachInstallation(group, (id, installation) -> installation.install(Optional.of(A)));
+    }
+
+    private void forEachInstallation(
+            TableGroupConfiguration group, BiConsumer<PartitionId, TableGroupInstallation> work) {
+        try (TableGroupInstallation a = installation(A, group);
+                TableGroupInstallation b = installation(B, group)) {
+            TableGroupInstallation.shareOrigin(List.of(a, b));
+            work.accept(A, a);
+            work.accept(B, b);
         }
     }
 

@@ -81,6 +81,10 @@ class UpgradeIT {
             }
             us.run("SELECT setval('numbers', 500)");
             eu.run("SELECT setval('numbers', 1000000)");
+            // That release knew no list of tables.
+            for (Released partition : List.of(us, eu)) {
+                partition.run("CREATE TABLE public.feature_flags (name text PRIMARY KEY)");
+            }
             rows = us.run(ROWS.formatted(41));
             Move move = new Move(us.store, eu.store, stayed);
             assertEquals(Optional.empty(), move.commit().or(move::cleanUp));

@@ -11,7 +11,7 @@ INSERT INTO notes VALUES (1, 10, 'abc', '{x,NULL}', 5), (2, 20, 'def', NULL, 6);
 --! commit b
 --! aside a
 --! verify
---! expect a (2,1,"{1,2}")
+--! expect a (2,,"{1,2}")
 UPDATE notes SET gone = 7;
 SELECT ((SELECT owner_id FROM notes), (SELECT customer FROM foreshard_tables.away), ARRAY(SELECT customer FROM foreshard_tables.customers('g', '', 9)));
 --! a
@@ -74,3 +74,59 @@ INSERT INTO notes VALUES (1), (2);
 ALTER TABLE notes ENABLE ROW LEVEL SECURITY;
 --! holding b: version 0
 --! holding a: row-level security
+
+--! case a backfill finds the view of absent customers empty while their old copies are kept
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, cents int);
+--! a
+INSERT INTO notes VALUES (1, 100), (2, 200);
+--! install
+--! a
+SELECT foreshard_tables.sign_up('g', '3', 'b');
+--! customer 3
+--! commit b
+--! customer 1
+--! commit b
+--! expect a 1
+SELECT string_agg(customer, ' ') FROM foreshard_tables.away;
+--! aside a
+--! expect a (0,1)
+SELECT (count(*), (SELECT count(*) FROM foreshard_tables.old_row)) FROM foreshard_tables.away;
+--! expect a t
+CREATE FUNCTION hint() RETURNS text LANGUAGE plpgsql AS $$ DECLARE v_hint text; BEGIN PERFORM foreshard_tables.enter('g', '1');
+EXCEPTION WHEN SQLSTATE 'FS001' THEN GET STACKED DIAGNOSTICS v_hint = PG_EXCEPTION_HINT; RETURN v_hint; END $$;
+SELECT hint() LIKE '%The old copy here%';
+--! expect a f
+BEGIN; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
+--! both
+ALTER TABLE notes ADD euros int; UPDATE notes SET euros = cents / 100;
+--! expect a t
+BEGIN; SELECT foreshard_tables.bring_back('g', '1'); ROLLBACK;
+--! both
+ALTER TABLE notes ALTER euros SET NOT NULL;
+--! copy a
+--! expect a 0
+SELECT count(*) FROM foreshard_tables.away;
+--! cutover
+--! expect a 1,2
+SELECT string_agg(euros::text, ',' ORDER BY owner_id) FROM notes;
+--! expect b 1
+SELECT string_agg(customer, ' ') FROM foreshard_tables.away;
+
+--! case a customer stays in the view of absent customers until the group sets old copies aside
+--! group owner_id notes =inPlace
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! commit b
+--! aside a
+--! expect a (1,1)
+SELECT (count(*), (SELECT count(*) FROM notes)) FROM foreshard_tables.away;
+--! group owner_id notes
+--! install
+--! aside a
+--! expect a (0,0)
+SELECT (count(*), (SELECT count(*) FROM notes)) FROM foreshard_tables.away;

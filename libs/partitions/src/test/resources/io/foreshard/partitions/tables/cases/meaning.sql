@@ -106,6 +106,30 @@ CREATE TABLE addresses (owner_id int); INSERT INTO addresses VALUES (1);
 --! erasable a: rows stay in public.addresses
 --! move b
 
+--! case a new table stops no sign-up, unless a first row is written before its freeze
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! install
+--! both
+CREATE TABLE flags (name text PRIMARY KEY);
+--! a
+SELECT foreshard_tables.sign_up('g', n::text, 'b') FROM generate_series(1, 3) n;
+--! commit b
+--! settle
+--! b
+INSERT INTO notes VALUES (1);
+--! move a: flags is new
+--! customer 2
+--! copy b
+--! a
+INSERT INTO notes VALUES (2);
+--! cutover: flags is new
+--! both
+CREATE TABLE tags (note int REFERENCES notes);
+--! customer 3
+--! commit b: and is not in the group
+
 --! case a large customer keeps the declaration of its xml
 --! group owner_id notes
 --! both
