@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -64,12 +65,42 @@ class ReleasedConsumersIT {
                         .invoke(codec, GenericRecords.encode(written));
 
                 assertSame(jar, read.getClass().getClassLoader());
-                JsonNode expected = JSON.readTree(written.toString());
-                JSON.readTree(read.toString())
-                        .propertyStream()
-                        .filter(field -> field.getValue().isNumber())
-                        .forEach(field -> assertEquals(expected.get(field.getKey()), field.getValue(), field.getKey()));
+                requireEqual(schema.getName(), written, JSON.readTree(read.toString()), schemaOf(read));
             }
+        }
+    }
+
+    /** The released jar has its own Avro, so the schema crosses over as text. */
+    private static Schema schemaOf(Object released) throws ReflectiveOperationException {
+        return new Schema.Parser()
+                .parse(released.getClass()
+                        .getMethod("getSchema")
+                        .invoke(released)
+                        .toString());
+    }
+
+    /** Compares every field that the release knows, at any depth. It reads a symbol that came later as the default of its enum. */
+    private static void requireEqual(String path, Object written, JsonNode read, Schema released) throws IOException {
+        switch (released.getType()) {
+            case RECORD -> {
+                for (Schema.Field field : released.getFields()) {
+                    Object value = ((GenericRecord) written).get(field.name());
+                    requireEqual(path + '.' + field.name(), value, read.path(field.name()), field.schema());
+                }
+            }
+            case ARRAY -> {
+                List<?> elements = (List<?>) written;
+                assertEquals(elements.size(), read.size(), path);
+                for (int i = 0; i < elements.size(); i++) {
+                    requireEqual(path + '[' + i + ']', elements.get(i), read.path(i), released.getElementType());
+                }
+            }
+            case UNION -> requireEqual(path, written, read, released.getTypes().get(1)); // as in ExampleRecords
+            case ENUM -> {
+                String symbol = written.toString();
+                assertEquals(released.hasEnumSymbol(symbol) ? symbol : released.getEnumDefault(), read.asText(), path);
+            }
+            default -> assertEquals(JSON.readTree(GenericData.get().toString(written)), read, path);
         }
     }
 

@@ -74,7 +74,8 @@ class SchemaCompatibilityTest {
         assertEquals(
                 Optional.of(schema),
                 newestStored(schema),
-                schema.getName() + " changed: if the tests of compatibility pass, store it as the next version with"
+                schema.getName()
+                        + " changed: if no release has it (see FrozenSchemasTest), store it as the next version with"
                         + " -D" + STORE_AS + "=N -Dtest=SchemaCompatibilityTest");
     }
 
