@@ -62,7 +62,7 @@ public record Release(Path project, String command) {
      *
      * @throws StackException if it is not built
      */
-    String classPath() {
+    public String classPath() {
         if (equals(CURRENT)) {
             return JavaProgram.classPath();
         }

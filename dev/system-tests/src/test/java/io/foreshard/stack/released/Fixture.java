@@ -76,7 +76,8 @@ record Fixture(String release, String kind, String name) {
         return RedisServer.start(data, options);
     }
 
-    private static void run(PostgresServer postgres, Path logs, String program, String... arguments) throws Exception {
+    /** Runs one of PostgreSQL's client programs, which must succeed. */
+    static void run(PostgresServer postgres, Path logs, String program, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Programs.requirePostgres(program).toString(),
                 "--host=127.0.0.1",

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
@@ -20,8 +19,6 @@ import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.PortLease;
 import io.foreshard.stack.PrometheusText;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,6 +28,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,40 +50,58 @@ import redis.clients.jedis.util.SafeEncoder;
 /** An etcd with the keys of an earlier release, one sidecar and one executor, all used as an operator would. For one thread. */
 final class ReleasedDeployment implements AutoCloseable {
 
+    /** The sidecar's port for Redis clients, and the HTTP ports of both processes. */
+    enum Port {
+        REDIS,
+        SIDECAR,
+        FORWARDING,
+        EXECUTOR,
+        CONSOLE
+    }
+
     /** The longest wait is for 300 moves and the deletion of their old copies. */
     private static final Duration SOON = Duration.ofMinutes(4);
 
     /** Every epoch of the release's etcd was lower. */
     private static final String RELEASED_EPOCHS = "1000000";
 
+    /** The memory of a script is a share of the heap. This is the heap on the 512 MB that the manual of release 0.3 recommends. */
+    private static final String SIDECAR_HEAP = "256m";
+
+    private final Build build;
     private final Path folder;
     private final Path configuration;
     private final EtcdServer etcd;
     private final KafkaServer kafka;
     private final String prefix;
     private final HttpClient http = HttpClient.newHttpClient();
-    private final List<PortLease> ports;
-    private final List<ChildProcess> services = new ArrayList<>();
+    private final Map<Port, PortLease> ports = new EnumMap<>(Port.class);
+    private final Map<String, ChildProcess> services = new HashMap<>();
 
-    private ReleasedDeployment(Path folder, EtcdServer etcd, KafkaServer kafka, String prefix, List<PortLease> ports) {
+    private ReleasedDeployment(Build build, Path folder, KafkaServer kafka, String prefix) {
+        this.build = build;
         this.folder = folder;
         this.configuration = folder.resolve("foreshard.yaml");
-        this.etcd = etcd;
+        this.etcd = EtcdServer.start(folder.resolve("etcd"));
         this.kafka = kafka;
         this.prefix = prefix;
-        this.ports = ports;
+        Iterator<PortLease> leases = PortLease.take(Port.values().length).iterator();
+        for (Port port : Port.values()) {
+            ports.put(port, leases.next());
+        }
     }
 
     /**
      * Starts an empty etcd.
      *
+     * @param build the programs that run
      * @param prefix of all keys in etcd
      * @param settings regions and partitions, as lines of foreshard.yaml
      */
-    static ReleasedDeployment start(Path folder, KafkaServer kafka, String prefix, String settings) throws IOException {
+    static ReleasedDeployment start(Build build, Path folder, KafkaServer kafka, String prefix, String settings)
+            throws IOException {
         Files.createDirectories(folder);
-        ReleasedDeployment deployment = new ReleasedDeployment(
-                folder, EtcdServer.start(folder.resolve("etcd")), kafka, prefix, PortLease.take(4));
+        ReleasedDeployment deployment = new ReleasedDeployment(build, folder, kafka, prefix);
         Files.writeString(
                 deployment.configuration,
                 settings
@@ -94,7 +111,7 @@ final class ReleasedDeployment implements AutoCloseable {
                   topicPrefix: %s.
                   topics: {migration-requests: {partitions: 2}, access-logs: {partitions: 1}, item-changes: {partitions: 1}}
                 etcd: {endpoints: ["127.0.0.1:%d"], prefix: %s}
-                sidecars: {us-east: {port: %d, metricsPort: %d}}
+                sidecars: {us-east: {port: %d, metricsPort: %d, forwardingPort: %d}}
                 executor: {port: %d, cooldown: 1s}
                 console: {port: %d}
                 """.formatted(
@@ -102,10 +119,11 @@ final class ReleasedDeployment implements AutoCloseable {
                                         folder.getFileName(),
                                         deployment.etcd.port(),
                                         prefix,
-                                        deployment.ports.get(0).port(),
-                                        deployment.ports.get(1).port(),
-                                        deployment.ports.get(2).port(),
-                                        deployment.ports.get(3).port()));
+                                        deployment.port(Port.REDIS),
+                                        deployment.port(Port.SIDECAR),
+                                        deployment.port(Port.FORWARDING),
+                                        deployment.port(Port.EXECUTOR),
+                                        deployment.port(Port.CONSOLE)));
         return deployment;
     }
 
@@ -149,13 +167,14 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     /** Writes the saved records of a release, one file per topic, to the topics that {@link #load} has created. */
-    void loadTopics(Path saved) throws Exception {
+    void loadTopics(Path saved, Topic... leftOut) throws Exception {
         ObjectMapper json = new ObjectMapper();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         try (var producer = producer()) {
             for (Topic topic : Topic.values()) {
                 Path file = saved.resolve(topic.topicName() + ".jsonl");
-                for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+                boolean wanted = Files.exists(file) && !List.of(leftOut).contains(topic);
+                for (String line : wanted ? Files.readAllLines(file) : List.<String>of()) {
                     sent.add(producer.send(recordOf(topic, json.readTree(line))));
                 }
             }
@@ -213,8 +232,8 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     void startServices() throws Exception {
-        service("io.foreshard.sidecar.CacheSidecar", "--region", "us-east");
-        service("io.foreshard.executor.MigrationExecutor", "--id", "executor-1");
+        startSidecar();
+        startExecutor();
         await("the sidecar", () -> {
             try (Jedis sidecar = connect()) {
                 return sidecar.ping().equals("PONG");
@@ -224,42 +243,76 @@ final class ReleasedDeployment implements AutoCloseable {
         });
     }
 
-    private void service(String mainClass, String... arguments) {
-        List<String> command = JavaProgram.service("192m", mainClass, configuration, arguments);
+    void startSidecar() {
+        service(SIDECAR_HEAP, "io.foreshard.sidecar.CacheSidecar", "--region", "us-east");
+    }
+
+    void startExecutor() {
+        service("192m", "io.foreshard.executor.MigrationExecutor", "--id", "executor-1");
+    }
+
+    /** Changes {@code executor.cooldown} for the next executor. */
+    void setCooldown(String cooldown) throws IOException {
+        String text = Files.readString(configuration);
+        Files.writeString(configuration, text.replaceFirst("cooldown: \\w+", "cooldown: " + cooldown));
+    }
+
+    /** Starts a service, after an orderly stop if it runs already. */
+    private void service(String heap, String mainClass, String... arguments) {
+        ChildProcess running = services.remove(mainClass);
+        if (running != null) {
+            running.close();
+        }
+        List<String> command =
+                JavaProgram.service(build.classPath(), heap, mainClass, configuration, List.of(arguments));
         Path log = folder.resolve(mainClass + ".log");
-        services.add(ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
+        services.put(mainClass, ChildProcess.start(ChildProcess.Spec.of(mainClass, command, folder, log)));
     }
 
     ForeshardConfiguration configuration() {
         return ForeshardConfiguration.load(configuration);
     }
 
+    int port(Port port) {
+        return requireNonNull(ports.get(port)).port();
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    Build build() {
+        return build;
+    }
+
     String sidecarUri() {
-        return "redis://127.0.0.1:" + ports.get(0).port();
+        return "redis://127.0.0.1:" + port(Port.REDIS);
     }
 
     /** A connection whose reads are strict. */
     Jedis connect() {
-        Jedis sidecar = new Jedis("127.0.0.1", ports.get(0).port(), 20_000);
+        Jedis sidecar = new Jedis("127.0.0.1", port(Port.REDIS), 20_000);
         assertEquals("OK", sidecar.readwrite());
         return sidecar;
     }
 
     /** Runs a subcommand of {@code foreshard}, which must succeed. @return its lines */
     List<String> run(String... arguments) {
-        StringWriter out = new StringWriter();
-        assertEquals(0, run(out, arguments), () -> List.of(arguments) + ": " + out);
-        return out.toString().lines().toList();
+        Build.Outcome outcome = attempt(List.of(arguments));
+        String printed = outcome.out() + outcome.err();
+        assertEquals(0, outcome.exitCode(), () -> List.of(arguments) + ": " + printed);
+        return printed.lines().toList();
     }
 
     boolean succeeds(String... arguments) {
-        return run(new StringWriter(), arguments) == 0;
+        return attempt(List.of(arguments)).exitCode() == 0;
     }
 
-    private int run(StringWriter out, String... arguments) {
-        List<String> all = new ArrayList<>(List.of(arguments));
+    /** Runs a subcommand of {@code foreshard}, which may fail. */
+    Build.Outcome attempt(List<String> arguments) {
+        List<String> all = new ArrayList<>(arguments);
         all.addAll(List.of("--config", configuration.toString()));
-        return Foreshard.run(new PrintWriter(out, true), all.toArray(String[]::new));
+        return build.foreshard(all);
     }
 
     /** Where the map has an item. */
@@ -283,8 +336,7 @@ final class ReleasedDeployment implements AutoCloseable {
 
     /** Returns the names of the series that the sidecar and the executor export now. A histogram counts if it has buckets. */
     Set<String> metrics() throws IOException {
-        String pages = PrometheusText.read(ports.get(1).port()) + "\n"
-                + PrometheusText.read(ports.get(2).port());
+        String pages = PrometheusText.read(port(Port.SIDECAR)) + "\n" + PrometheusText.read(port(Port.EXECUTOR));
         return pages.lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("(_bucket)?[{ ]", 2)[0])
@@ -292,13 +344,13 @@ final class ReleasedDeployment implements AutoCloseable {
     }
 
     double sidecarMetric(String name) throws IOException {
-        return PrometheusText.sum(PrometheusText.read(ports.get(1).port()), name, "");
+        return PrometheusText.sum(PrometheusText.read(port(Port.SIDECAR)), name, "");
     }
 
     /** Returns what the console answers at a route below {@code /api/v1/}, or why it does not answer. */
     JsonNode ask(String route) {
         try {
-            return new ObjectMapper().readTree(HealthChecks.page(ports.get(3).port(), "/api/v1/" + route));
+            return new ObjectMapper().readTree(HealthChecks.page(port(Port.CONSOLE), "/api/v1/" + route));
         } catch (IOException e) {
             return TextNode.valueOf(e.toString());
         }
@@ -315,8 +367,8 @@ final class ReleasedDeployment implements AutoCloseable {
     @Override
     public void close() {
         // Nothing is read afterwards, so the processes need no time to stop in order.
-        services.forEach(ChildProcess::kill);
+        services.values().forEach(ChildProcess::kill);
         etcd.close();
-        ports.forEach(PortLease::close);
+        ports.values().forEach(PortLease::close);
     }
 }

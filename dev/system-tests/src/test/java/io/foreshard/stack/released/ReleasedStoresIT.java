@@ -30,7 +30,8 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Opens partitions, etcd and topics as each release left them, in the middle of migrations. A sidecar reads everything, an executor
- * completes the migrations, and what the release has stored can be written and moved.
+ * completes the migrations, and what the release has stored can be written and moved. On the same data, {@link ReleasedBehaviour} compares the
+ * answers of the present programs with those of the release.
  */
 @Tag("stack")
 class ReleasedStoresIT {
@@ -137,18 +138,7 @@ class ReleasedStoresIT {
         assertTrue(shop.holds("us-east-1", "42"), "the customer's cooldown is parked");
         try (RedisServer redis = fixture.restoreRedis(folder.path());
                 RedisServer cache = RedisServer.start(folder.resolve("cache"), RedisOptions.cache(16 << 20))) {
-            String settings = TWO_REGIONS + restored + """
-                      eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
-                    caches: {us-east: {host: 127.0.0.1, port: %d}}
-                    tables:
-                      shop:
-                        key: customer_id
-                        tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
-                        shared: [products]
-                        stay: [audit_log]
-                    sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
-                    controlGroup: {share: 0}
-                    """.formatted(redis.port(), cache.port());
+            String settings = TWO_REGIONS + restored + settingsOfRelease03(redis, cache);
             try (ReleasedDeployment deployment = deploy(fixture, "/foreshard", settings)) {
                 deployment.load(fixture.text("keys.txt"), 3);
                 deployment.loadTopics(fixture.topics());
@@ -233,6 +223,55 @@ class ReleasedStoresIT {
         }
     }
 
+    @Test
+    void behaviourOfRelease03() throws Exception {
+        Fixture fixture = new Fixture("0.3", "postgres", "0.3-behaviour");
+        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), List.of("us-east-1", "eu-west-1"));
+        try (RedisServer redis = fixture.restoreRedis(folder.path());
+                RedisServer cache = RedisServer.start(folder.resolve("0.3-cache"), RedisOptions.cache(16 << 20))) {
+            compareBehaviour(fixture, settings + settingsOfRelease03(redis, cache), fixture.text("keys.txt"), 3);
+        }
+    }
+
+    @Test
+    void behaviourOfRelease04() throws Exception {
+        Fixture fixture = new Fixture("0.4", "postgres", "0.4-behaviour");
+        String settings = TWO_REGIONS + fixture.restore(postgres, folder.path(), List.of("us-east-1", "eu-west-1"));
+        try (RedisServer redis = fixture.restoreRedis(folder.path());
+                StoredCache cache = new StoredCache(fixture, folder.path())) {
+            String keys = Release04.keys(fixture, postgres, redis);
+            compareBehaviour(fixture, settings + Release04.settings(redis, cache), keys, Release04.RULE_EPOCH);
+        }
+    }
+
+    /** The stored requests are left out, because the executor would answer them at some time among the steps. */
+    private static void compareBehaviour(Fixture fixture, String settings, String keys, int ruleEpoch)
+            throws Exception {
+        ReleasedBehaviour behaviour = new ReleasedBehaviour(fixture, postgres);
+        try (var deployment = ReleasedDeployment.start(
+                behaviour.build(), folder.resolve(fixture.name()), kafka, "/foreshard", settings)) {
+            deployment.load(keys, ruleEpoch);
+            deployment.loadTopics(fixture.topics(), Topic.MIGRATION_REQUESTS);
+            behaviour.compareOrRecord(deployment);
+        }
+    }
+
+    /** Returns the lines of foreshard.yaml that follow the PostgreSQL partitions. */
+    private static String settingsOfRelease03(RedisServer redis, RedisServer cache) {
+        return """
+                  eu-west-2: {region: eu-west, kind: redis, host: 127.0.0.1, port: %d, database: 0}
+                caches: {us-east: {host: 127.0.0.1, port: %d}}
+                tables:
+                  shop:
+                    key: customer_id
+                    tables: [customers(id), orders, {table: order_lines, through: orders}, {table: remarks, through: order_lines}]
+                    shared: [products]
+                    stay: [audit_log]
+                sidecar: {keyRules: ["sess:{customer}", "user:{customer}:* bounded", "*{{customer}}*"]}
+                controlGroup: {share: 0}
+                """.formatted(redis.port(), cache.port());
+    }
+
     private static void awaitNoOldCopy(ReleasedDeployment deployment, StoredShop shop) throws Exception {
         String oldCopies = "SELECT count(*) FROM foreshard_tables.away";
         deployment.await(
@@ -272,7 +311,7 @@ class ReleasedStoresIT {
     }
 
     private static ReleasedDeployment deploy(Fixture fixture, String prefix, String settings) throws IOException {
-        return ReleasedDeployment.start(folder.resolve(fixture.name()), kafka, prefix, settings);
+        return ReleasedDeployment.start(Build.present(), folder.resolve(fixture.name()), kafka, prefix, settings);
     }
 
     /** A sidecar may name an outdated home for a moment, so this waits for the right one. */

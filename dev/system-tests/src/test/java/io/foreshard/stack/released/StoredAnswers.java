@@ -76,7 +76,7 @@ final class StoredAnswers {
     }
 
     /** The answers were saved as psql prints them, with a line for each row and bars between the columns. */
-    private static String text(ResultSet result) throws SQLException {
+    static String text(ResultSet result) throws SQLException {
         StringJoiner rows = new StringJoiner("\n");
         while (result.next()) {
             StringJoiner row = new StringJoiner("|");

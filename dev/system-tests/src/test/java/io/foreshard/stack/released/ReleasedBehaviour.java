@@ -1,0 +1,96 @@
+package io.foreshard.stack.released;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.servers.PostgresServer;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Takes the steps with the present programs on a release's data, and compares the answers with those that the release's own programs have given. A
+ * signature does not show a changed exit code or default, and this does. {@code docs/reference/compatibility.md} says how a release is recorded.
+ */
+final class ReleasedBehaviour {
+
+    static final Path FOLDER = Path.of("src/test/resources/released/behaviour").toAbsolutePath();
+
+    /** The built checkout of the release, if its transcript is to be written. */
+    private static final Optional<Path> RECORD_FROM = Optional.ofNullable(
+                    System.getProperty("foreshard.behaviour.record"))
+            .map(Path::of);
+
+    private final Fixture fixture;
+    private final PostgresServer postgres;
+
+    ReleasedBehaviour(Fixture fixture, PostgresServer postgres) {
+        this.fixture = fixture;
+        this.postgres = postgres;
+    }
+
+    static List<Step> steps(String release) throws IOException {
+        return Step.parse(Files.readString(FOLDER.resolve("steps.txt")), release);
+    }
+
+    static Path transcriptOf(String release) {
+        return FOLDER.resolveSibling(release).resolve("transcript.txt");
+    }
+
+    static List<AcceptedDifference> acceptedDifferences() throws IOException {
+        return AcceptedDifference.parse(Files.readString(FOLDER.resolve("accepted-differences.txt")));
+    }
+
+    /** Returns the programs that the deployment has to run. */
+    Build build() throws IOException, ReflectiveOperationException {
+        if (RECORD_FROM.isEmpty()) {
+            return Build.present();
+        }
+        Path transcript = transcriptOf(fixture.release());
+        assertTrue(Files.notExists(transcript), "A release is recorded once; to do it again, delete " + transcript);
+        return Build.in(RECORD_FROM.get());
+    }
+
+    void compareOrRecord(ReleasedDeployment deployment) throws Exception {
+        String release = fixture.release();
+        Path log = Path.of("target", "behaviour-" + release + ".log").toAbsolutePath();
+        Transcript found = takeSteps(deployment, log);
+        if (RECORD_FROM.isPresent()) {
+            String head = "# Recorded with the programs of release " + release + ". Do not edit it.\n";
+            Files.writeString(transcriptOf(release), head + found.text());
+            return;
+        }
+        Files.writeString(log.resolveSibling("transcript-" + release + ".txt"), found.text());
+        List<AcceptedDifference> accepted = acceptedDifferences().stream()
+                .filter(difference -> difference.release().equals(release))
+                .toList();
+        List<String> breaks =
+                Transcript.parse(Files.readString(transcriptOf(release))).breaksIn(found, accepted);
+        assertTrue(breaks.isEmpty(), () -> """
+                A program of release %s would notice these differences:
+                %s
+                Restore the behaviour. Only a corrected wrong result or a closed hole in security may be listed in accepted-differences.txt.
+                The whole answers are in %s""".formatted(release, String.join("\n", breaks), log));
+    }
+
+    private Transcript takeSteps(ReleasedDeployment deployment, Path logFile) throws Exception {
+        Map<String, List<String>> facts = new LinkedHashMap<>();
+        try (StepRunner runner = new StepRunner(deployment, fixture, postgres);
+                Writer log = Files.newBufferedWriter(logFile)) {
+            for (Step step : steps(fixture.release())) {
+                long start = System.nanoTime();
+                StepRunner.Answer answer = runner.take(step);
+                facts.put(step.name(), step.select(answer.facts()));
+                long millis = (System.nanoTime() - start) / 1_000_000;
+                log.write("### %s -> %s (%d ms)%n%s%n"
+                        .formatted(step.name(), answer.facts().get(0), millis, answer.printed()));
+                log.flush();
+            }
+        }
+        return new Transcript(facts);
+    }
+}
