@@ -10,6 +10,7 @@ import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -198,6 +199,7 @@ final class GroupCustomers implements TableCustomers {
                 failures.recovered();
             } catch (StoreException e) {
                 failures.warn("the size of the table groups stays as it was last measured: {}", e.getMessage());
+                CurrentTask.reportFailure();
             }
         }
         return bytes;

@@ -24,6 +24,7 @@ import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.PostgresPool.Work;
 import io.foreshard.partitions.postgres.RowItems;
 import io.foreshard.partitions.tables.CustomerRecords.Call;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -206,8 +207,8 @@ public final class TableGroupStore implements RowItems {
                 return open;
             }
             OpenShadow next = new OpenShadow(item, epoch, rows, options, pool);
-            var unused = CompletableFuture.runAsync(next, copying)
-                    .thenRunAsync(() -> shadows.remove(item, next), MINUTE_LATER);
+            Callbacks.reportFailureOf(CompletableFuture.runAsync(next, copying)
+                    .thenRunAsync(() -> shadows.remove(item, next), MINUTE_LATER));
             return next;
         });
     }
