@@ -50,7 +50,7 @@ final class Scripts {
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
-            List.of(resource("step-1.sql"), resource("step-2.sql"), resource("step-3.sql")),
+            List.of(resource("step-1.sql"), resource("step-2.sql"), resource("step-3.sql"), resource("step-4.sql")),
             REVISION,
             functions());
 
@@ -69,6 +69,7 @@ final class Scripts {
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
     private static String functions() {
         return Stream.of(
+                        "policies",
                         "fence",
                         "catalog",
                         "meaning",

@@ -28,8 +28,7 @@ DECLARE
     v_table foreshard_tables.member;
     v_has_rows boolean;
 BEGIN
-    IF (SELECT p.forbids FROM foreshard_tables.table_group g, unnest(g.patterns, g.forbids) WITH ORDINALITY p (pattern, forbids, place)
-        WHERE g.name = p_group AND p_customer COLLATE "C" LIKE p.pattern ORDER BY p.place LIMIT 1) IS NOT TRUE THEN
+    IF NOT foreshard_tables.is_forbidden(p_group, p_customer) THEN
         RETURN;
     END IF;
     FOR v_table IN SELECT * FROM foreshard_tables.member WHERE table_group = p_group AND key IS NOT NULL ORDER BY position LOOP

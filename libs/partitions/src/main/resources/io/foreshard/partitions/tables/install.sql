@@ -60,7 +60,7 @@ BEGIN
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I;'
         ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged, foreshard_tables.old_row TO %1$I;'
-        ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options TO %1$I', p_mover);
+        ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options, foreshard_tables.policy_rule TO %1$I', p_mover);
 END
 $$;
 

@@ -19,5 +19,7 @@ class ScriptsTest {
     void aStepThatDatabasesHaveTakenStaysAsItIs() {
         assertEquals(-733960642, Scripts.SQL.steps().get(0).hashCode(), "put the change into a new step");
         assertEquals(166701035, Scripts.SQL.steps().get(1).hashCode(), "put the change into a new step");
+        assertEquals(-419926482, Scripts.SQL.steps().get(2).hashCode(), "put the change into a new step");
+        assertEquals(-1654973286, Scripts.SQL.steps().get(3).hashCode(), "put the change into a new step");
     }
 }

@@ -33,7 +33,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -342,6 +345,42 @@ class TableGroupStoreIT {
             customers(US).restrict("shop", List.of());
         }
         write(US, arrived);
+    }
+
+    /** The expected values are those of the first rule that {@link Glob} matches. Each round changes the rules of the one before. */
+    @Test
+    void theFenceDecidesAsTheFirstMatchingRuleDoes() throws SQLException {
+        Random random = new Random(81);
+        try {
+            for (int round = 0; round < 40; round++) {
+                List<TableCustomers.Rule> rules = Stream.generate(() ->
+                                new TableCustomers.Rule(new Glob(text(random, "aab_%*?\\")), random.nextBoolean()))
+                        .limit(12)
+                        .toList();
+                customers(EU).restrict("shop", rules);
+                for (int look = 0; look < 10; look++) {
+                    String customer = text(random, "aab_%*\\");
+                    boolean expected = rules.stream()
+                            .filter(rule -> rule.customers().matches(customer))
+                            .findFirst()
+                            .map(TableCustomers.Rule::forbidden)
+                            .orElse(false);
+                    assertEquals(
+                            List.of(expected ? "(t)" : "(f)"),
+                            shops.rows(EU, "SELECT foreshard_tables.is_forbidden('shop', '%s')".formatted(customer)),
+                            customer + " under " + rules);
+                }
+            }
+        } finally {
+            customers(EU).restrict("shop", List.of());
+        }
+        assertEquals(List.of(), shops.rows(EU, "SELECT customer FROM foreshard_tables.policy_rule"));
+    }
+
+    private static String text(Random random, String letters) {
+        return random.ints(1L + random.nextInt(2), 0, letters.length())
+                .mapToObj(i -> letters.substring(i, i + 1))
+                .collect(Collectors.joining());
     }
 
     @Test

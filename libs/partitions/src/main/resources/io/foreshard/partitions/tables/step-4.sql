@@ -1,0 +1,17 @@
+-- This step only creates a table, so it waits for no transaction of the application.
+
+-- The placement policies of table_group, arranged so that a transaction finds its customer's without reading those of all others; policies.sql keeps it
+-- current. A row with the place 0 has the decision for one customer. The others have a pattern for LIKE, and the first that matches decides.
+CREATE TABLE IF NOT EXISTS foreshard_tables.policy_rule (
+    table_group text NOT NULL,
+    place       bigint NOT NULL,
+    customer    text COLLATE "C" NOT NULL,
+    pattern     text COLLATE "C" NOT NULL,
+    forbids     boolean NOT NULL,
+    PRIMARY KEY (table_group, place, customer)
+);
+
+-- The fence reads it with the rights of the role that first installed a group, which need not be the one that takes this step.
+DO $$ BEGIN
+    EXECUTE format('ALTER TABLE foreshard_tables.policy_rule OWNER TO %s', (SELECT relowner::regrole FROM pg_class WHERE oid = 'foreshard_tables.table_group'::regclass));
+END $$;
