@@ -47,7 +47,14 @@ class TestResultsScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CratTest", "artTest", "CartTest#isEmptyAtFrist", "CartTest#isEmptyAtFirst+isFull", "bank.CartTest"})
+    @ValueSource(
+            strings = {
+                "CratTest",
+                "artTest",
+                "CartTest#isEmptyAtFrist",
+                "CartTest#isEmptyAtFirst+isFull",
+                "bank.CartTest"
+            })
     void aWrongNameFailsBesideOneThatMatches(String name) throws IOException {
         writeUnitTestReport("");
 
@@ -77,7 +84,8 @@ class TestResultsScriptTest {
     void anOptionThatMavenRefusesIsNamed() throws IOException {
         writeUnitTestReport("");
         Files.writeString(
-                Files.createDirectories(project.resolve("target/test-logs/first")).resolve("build.log"),
+                Files.createDirectories(project.resolve("target/test-logs/first"))
+                        .resolve("build.log"),
                 "Unable to parse command line options: Unrecognized option: --bogus\n\nusage: mvn [options]\n");
 
         assertFails("record_failure first/build; finish first", "Unrecognized option: --bogus");
@@ -87,7 +95,8 @@ class TestResultsScriptTest {
     void aSkippedTestIsNamedBesideAFailedJob() throws IOException {
         writeUnitTestReport(SKIPPED);
         Files.writeString(
-                Files.createDirectories(project.resolve("target/test-logs/first")).resolve("stacks.log"),
+                Files.createDirectories(project.resolve("target/test-logs/first"))
+                        .resolve("stacks.log"),
                 "[ERROR] a test failed\n");
 
         assertFails(

@@ -87,8 +87,9 @@ class PolicyLookUpTest {
             uncached = Math.min(uncached, nanosPerLookUp(many, 100_000));
         }
 
-        String result = "a look-up takes %.0f ns among 10 policies and %.0f ns among 100,000, or %.0f ns for customers drawn from all of those"
-                .formatted(amongFew, amongMany, uncached);
+        String result =
+                "a look-up takes %.0f ns among 10 policies and %.0f ns among 100,000, or %.0f ns for customers drawn from all of those"
+                        .formatted(amongFew, amongMany, uncached);
         System.out.println(result);
         assertTrue(amongMany <= 3 * amongFew, result);
     }
