@@ -100,7 +100,7 @@ class ExtraJarsIT {
         String output = Files.readString(check.log());
         assertEquals(1, check.exitCode(), output);
         assertTrue(output.contains(REFUSAL), output);
-        assertTrue(output.lines().anyMatch(line -> line.matches("(ok|WARNING) +etcd.*")), output);
+        assertTrue(output.contains("etcd: holds no default rule"), output);
     }
 
     /** As in the image, the jobs' jar is named, and Flink adds those of usrlib behind it. */
