@@ -29,6 +29,9 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
 
     private final Shared shared;
     private final @Nullable DataSource withoutCustomer;
+
+    @SuppressWarnings(
+            "ThreadLocalUsage") // each data source has its own scopes, and the outermost one removes the entry
     private final ThreadLocal<@Nullable CustomerScope> scopes = new ThreadLocal<>();
 
     private ForeshardDataSource(Builder builder) {

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreGate {
 
-    private static final Closed IN_AUDIT =
-            new Closed("has restarted or was replaced, and is being compared with the shard map", false);
+    private static final String IN_AUDIT = "has restarted or was replaced, and is being compared with the shard map";
 
     private final PartitionOptions options;
     private final Runnable onDoubt;
@@ -100,7 +99,7 @@ public final class StoreGate {
             return false;
         }
         changes++;
-        closed = IN_AUDIT;
+        delay(IN_AUDIT);
         onDoubt.run();
         return true;
     }
@@ -139,7 +138,7 @@ public final class StoreGate {
     public synchronized void closeForAudit() {
         Closed reason = closed;
         if (reason == null || reason.needsOperator) {
-            closed = IN_AUDIT;
+            delay(IN_AUDIT);
         }
     }
 

@@ -32,7 +32,6 @@ class ReconcilerTest {
 
     private static final PartitionId SOURCE = new PartitionId("eu-1");
     private static final PartitionId TARGET = new PartitionId("eu-2");
-    private static final StoreException OUTAGE = new StoreException(StoreException.Code.UNREACHABLE, "no answer", null);
 
     private final FakeServers servers = new FakeServers();
     private final Set<ItemId> held = new HashSet<>();
@@ -41,6 +40,7 @@ class ReconcilerTest {
 
     /** Every customer is at home in the source, and has a cart there. */
     private static final class FakeServers implements Reconciler.Customers, Reconciler.Migrations {
+        final StoreException outage = new StoreException(StoreException.Code.UNREACHABLE, "no answer", null);
         final List<String> steps = new CopyOnWriteArrayList<>();
         final Set<String> unreachable = ConcurrentHashMap.newKeySet();
         boolean kafkaAnswers = true;
@@ -49,7 +49,7 @@ class ReconcilerTest {
         @Override
         public PartitionId homeOf(String customer) {
             if (unreachable.contains(customer)) {
-                throw OUTAGE;
+                throw outage;
             }
             return SOURCE;
         }
@@ -141,7 +141,7 @@ class ReconcilerTest {
 
         assertEquals(List.of("hand over bob", "move bob:cart"), servers.steps);
         assertEquals(List.of("no answer (1)"), reconciler.obstacles(5));
-        assertEquals(Optional.of(OUTAGE), reconciler.failure());
+        assertEquals(Optional.of(servers.outage), reconciler.failure());
     }
 
     @Test
