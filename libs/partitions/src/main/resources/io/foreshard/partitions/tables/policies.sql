@@ -1,13 +1,19 @@
 -- The fence's look-up of placement policies. Executors of every release write them into two arrays of table_group, and a trigger derives policy_rule from those.
+-- A restore or a subscription can change the arrays past the trigger, so policy_rule names the version of the row that it was derived from. While that is not
+-- the present one, the arrays decide, which is only slower.
 
 -- The plan is kept for the session, and must suit 100,000 rules although it may be made while there are none.
 CREATE OR REPLACE FUNCTION foreshard_tables.is_forbidden(p_group text, p_customer text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $$
 BEGIN
-    RETURN coalesce(
+    RETURN coalesce(CASE WHEN (SELECT xmin::text COLLATE "C" FROM foreshard_tables.table_group WHERE name = p_group)
+        = (SELECT pattern FROM foreshard_tables.policy_rule WHERE table_group = p_group AND place = -1)
+    THEN coalesce(
         (SELECT forbids FROM foreshard_tables.policy_rule WHERE table_group = p_group AND place = 0 AND customer = p_customer COLLATE "C"),
-        (SELECT forbids FROM foreshard_tables.policy_rule WHERE table_group = p_group AND place > 0 AND p_customer COLLATE "C" LIKE pattern ORDER BY place LIMIT 1),
-        false);
+        (SELECT forbids FROM foreshard_tables.policy_rule WHERE table_group = p_group AND place > 0 AND p_customer COLLATE "C" LIKE pattern ORDER BY place LIMIT 1))
+    ELSE (SELECT p.forbids FROM foreshard_tables.table_group g, unnest(g.patterns, g.forbids) WITH ORDINALITY p (pattern, forbids, place)
+        WHERE g.name = p_group AND p_customer COLLATE "C" LIKE p.pattern ORDER BY p.place LIMIT 1)
+    END, false);
 END
 $$;
 
@@ -26,6 +32,8 @@ CREATE OR REPLACE FUNCTION foreshard_tables.index_policies(p_group text) RETURNS
         FROM literal l
         UNION ALL
         SELECT row_number() OVER (ORDER BY place), '', pattern, forbids FROM wildcard
+        UNION ALL
+        SELECT -1, '', xmin::text COLLATE "C", false FROM foreshard_tables.table_group WHERE name = p_group AND patterns IS NOT NULL
     ), present AS (
         SELECT place, customer, pattern, forbids FROM foreshard_tables.policy_rule WHERE table_group = p_group
     ), removed AS (
@@ -46,8 +54,9 @@ $$;
 
 DO $$ BEGIN
     IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'foreshard_tables.table_group'::regclass AND tgname = 'index_policies') THEN
-        CREATE TRIGGER index_policies AFTER UPDATE OF patterns, forbids OR DELETE ON foreshard_tables.table_group
+        CREATE TRIGGER index_policies AFTER UPDATE OR DELETE ON foreshard_tables.table_group
         FOR EACH ROW EXECUTE FUNCTION foreshard_tables.on_policy_change();
-        PERFORM foreshard_tables.index_policies(name) FROM foreshard_tables.table_group;
     END IF;
+    -- The lock keeps an executor from changing the policies meanwhile.
+    PERFORM foreshard_tables.index_policies(name) FROM (SELECT name FROM foreshard_tables.table_group FOR SHARE) locked;
 END $$;

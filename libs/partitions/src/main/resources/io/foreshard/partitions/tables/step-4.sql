@@ -1,7 +1,8 @@
 -- This step only creates a table, so it waits for no transaction of the application.
 
 -- The placement policies of table_group, arranged so that a transaction finds its customer's without reading those of all others; policies.sql keeps it
--- current. A row with the place 0 has the decision for one customer. The others have a pattern for LIKE, and the first that matches decides.
+-- current. A row with the place 0 has the decision for one customer. Those after it have a pattern for LIKE, and the first that matches decides.
+-- The row with the place -1 has the xmin of the group's row as its pattern.
 CREATE TABLE IF NOT EXISTS foreshard_tables.policy_rule (
     table_group text NOT NULL,
     place       bigint NOT NULL,

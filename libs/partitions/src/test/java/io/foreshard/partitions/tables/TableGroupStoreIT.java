@@ -377,6 +377,21 @@ class TableGroupStoreIT {
         assertEquals(List.of(), shops.rows(EU, "SELECT customer FROM foreshard_tables.policy_rule"));
     }
 
+    @Test
+    void policiesThatArriveWithoutTheTriggerCountToo() throws SQLException {
+        ItemId customer = newcomer();
+        String change = "ALTER TABLE foreshard_tables.table_group DISABLE TRIGGER index_policies;"
+                + " UPDATE foreshard_tables.table_group SET patterns = '{%}', forbids = '{t}' WHERE name = 'shop';"
+                + " ALTER TABLE foreshard_tables.table_group ENABLE TRIGGER index_policies";
+        try {
+            customers(EU).restrict("shop", List.of(new TableCustomers.Rule(new Glob("nobody"), true)));
+            shops.executeAsSuperuser(EU, change);
+            assertEquals("FS001", refusal(EU, customer));
+        } finally {
+            customers(EU).restrict("shop", List.of());
+        }
+    }
+
     private static String text(Random random, String letters) {
         return random.ints(1L + random.nextInt(2), 0, letters.length())
                 .mapToObj(i -> letters.substring(i, i + 1))

@@ -137,6 +137,13 @@ public final class TwoShops implements AutoCloseable {
         }
     }
 
+    void executeAsSuperuser(PartitionId id, String sql) throws SQLException {
+        try (Connection connection = connect(id, server(id).user());
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
     List<String> rowsAsSuperuser(PartitionId id, String sql) throws SQLException {
         return rows(id, server(id).user(), sql);
     }
