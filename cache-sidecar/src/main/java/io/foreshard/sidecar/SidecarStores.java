@@ -107,6 +107,13 @@ final class SidecarStores implements HomeCommands.Partitions {
     }
 
     @Override
+    public boolean isExamined(PartitionId partition) {
+        return Optional.ofNullable(guards.get(partition))
+                .filter(StoreGuard::hasExamined)
+                .isPresent();
+    }
+
+    @Override
     public List<String> authoritiesOf(PartitionId partition) {
         Path file = authorities.get(partition);
         try {

@@ -57,6 +57,11 @@ public final class HomeCommands {
             return Optional.empty();
         }
 
+        /** Returns whether the partition's store has been examined, so that the lack of an objection is a consent. */
+        default boolean isExamined(PartitionId partition) {
+            return true;
+        }
+
         /** Returns the certificates of the partition's private authority in PEM, or none if the usual authorities are trusted. */
         default List<String> authoritiesOf(PartitionId partition) {
             return List.of();
@@ -255,6 +260,9 @@ public final class HomeCommands {
                 partitions.objectionTo(partition, arguments.bytes(2).utf8());
         if (objection.isPresent()) {
             throw new CommandException("TRYAGAIN partition " + partition + " " + objection.get());
+        }
+        if (!partitions.isExamined(partition)) {
+            throw new CommandException("ERR partition " + partition + " could not be examined yet");
         }
         return new Plan.Answer(Reply.OK);
     }

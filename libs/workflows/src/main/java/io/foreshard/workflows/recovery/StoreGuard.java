@@ -194,6 +194,11 @@ public final class StoreGuard implements AutoCloseable {
         return trust == Trust.OTHER_PARTITION || trust == Trust.OTHER_DEPLOYMENT;
     }
 
+    /** Returns whether the store has been compared with etcd since this process started. Until then, the lack of an objection means nothing. */
+    public boolean hasExamined() {
+        return trust != null;
+    }
+
     /** Returns why an application should not use the server that it has reached under this partition's address. Does not block. */
     public Optional<String> objectionTo(String incarnation) {
         Optional<String> closed = gate.closed().map(reason -> String.valueOf(reason.getMessage()));

@@ -1,6 +1,7 @@
 package io.foreshard.workflows.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -48,6 +49,17 @@ class StoreGuardTest {
                 new StoreStamp("prod", 9, NOW, "second db"), world.proof.stamp().orElseThrow());
         assertEquals(Optional.empty(), guard.objectionTo("second"));
         assertTrue(guard.objectionTo("first").isPresent());
+    }
+
+    @Test
+    void aStoreThatCouldNotBeExaminedHasNoVerdict() {
+        world.isEtcdDown = true;
+        assertThrows(ControlPlaneException.class, guard::runRound);
+        assertFalse(guard.hasExamined());
+
+        world.isEtcdDown = false;
+        guard.runRound();
+        assertTrue(guard.hasExamined());
     }
 
     @Test
