@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * customers who have left, so only the sidecar's consent makes it trusted.
  *
  * <p>A crash must not need more than the partition itself, and earlier sidecars cannot judge. While there is no verdict, the server is therefore used
- * unverified, with a warning, and its transactions keep asking. A server that was refused stays refused until a sidecar consents. Thread-safe.
+ * unverified, with a warning, and its transactions keep asking. A sidecar also objects during the routine audit after a restart, so an objection
+ * first holds back only new transactions. Once it has lasted, the server stays refused until a sidecar consents. Thread-safe.
  */
 final class ServerVerdicts {
 
@@ -32,6 +33,9 @@ final class ServerVerdicts {
 
     /** A sidecar that answers without a verdict will do so again, until it is replaced. */
     private static final long PAUSE_AFTER_ERROR_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** An objection that lasts this long is taken for more than a routine audit. */
+    private static final long LASTING_OBJECTION_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Sidecar sidecar;
     private final Map<Identity, Server> servers = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
@@ -51,6 +55,7 @@ final class ServerVerdicts {
         NEW,
         UNVERIFIED,
         TRUSTED,
+        DOUBTED,
         REFUSED
     }
 
@@ -86,6 +91,7 @@ final class ServerVerdicts {
         private @Nullable Question question;
         private @Nullable Exception objection;
         private long nextQuestionNanos = System.nanoTime();
+        private long doubtedSinceNanos;
         private boolean isSidecarSlow;
 
         Server(Identity identity) {
@@ -155,13 +161,16 @@ final class ServerVerdicts {
         }
 
         private synchronized void refuse(Exception why) {
-            if (state != State.REFUSED) {
-                LOG.warn("the server of partition {} is not used: {}", identity.partition(), why.getMessage());
-            }
-            state = State.REFUSED;
             objection = why;
-            unverifiedSessions.forEach(Session::abortWithPool);
-            unverifiedSessions.clear();
+            if (state != State.DOUBTED && state != State.REFUSED) {
+                LOG.warn("the server of partition {} is not used: {}", identity.partition(), why.getMessage());
+                state = State.DOUBTED;
+                doubtedSinceNanos = System.nanoTime();
+            } else if (System.nanoTime() - doubtedSinceNanos >= LASTING_OBJECTION_NANOS) {
+                state = State.REFUSED;
+                unverifiedSessions.forEach(Session::abortWithPool);
+                unverifiedSessions.clear();
+            }
         }
 
         private synchronized void noteNoVerdict(Exception why, Question asked) {
@@ -173,7 +182,7 @@ final class ServerVerdicts {
             isSidecarSlow = now - asked.askedNanos() > QUICK_ANSWER_NANOS;
             nextQuestionNanos = why instanceof SidecarConnection.ErrorReply ? now + PAUSE_AFTER_ERROR_NANOS : now;
             unverified.warn(
-                    "the server of partition {} is used unverified, because the sidecar does not answer or is older than release 0.4: {}",
+                    "the server of partition {} is used unverified, because the sidecar gives no verdict: {}",
                     identity.partition(),
                     why.toString());
         }

@@ -92,9 +92,12 @@ class ServerVerdictsIT {
             Movers.execute(open, "INSERT INTO notes VALUES (" + customer + ", 1)");
 
             awaitRefusal();
+            Await.atMost(HANGS).until("the end of the open transaction", () -> !isServed() && !open.isValid(10));
 
             assertThrows(SQLException.class, open::commit);
         }
+        sidecar.verdict = null;
+        assertThrows(SQLTransientConnectionException.class, () -> query("SELECT 1"));
         assertEquals("0", partitions.notes(customer, "count(*)"));
         sidecar.verdict = "+OK";
         Await.atMost(HANGS).until("the consent", this::isServed);
@@ -102,9 +105,18 @@ class ServerVerdictsIT {
     }
 
     @Test
-    void a_refused_server_stays_refused_while_the_sidecar_is_down() {
-        awaitRefusal();
+    void a_short_objection_ends_no_open_transaction_and_does_not_outlast_the_sidecar() throws SQLException {
         sidecar.verdict = null;
-        assertThrows(SQLTransientConnectionException.class, () -> query("SELECT 1"));
+        try (Connection open = shop.forCustomer(customer).getConnection()) {
+            open.setAutoCommit(false);
+            Movers.execute(open, "INSERT INTO notes VALUES (" + customer + ", 1)");
+
+            awaitRefusal();
+            sidecar.verdict = null;
+
+            open.commit();
+        }
+        Await.atMost(HANGS).until("the use without a verdict", this::isServed);
+        assertEquals("1", partitions.notes(customer, "count(*)"));
     }
 }
