@@ -125,7 +125,7 @@ require_named_tests() {
     for name in "${names[@]}"; do
         # An exclusion needs no match, and a regular expression is left to Maven.
         [[ -z $tests || $name != [%!]* ]] || continue
-        has_run "$name" "$tests" || fail "${1%%=*}=$name names no test of these tiers: ${*:2}; check the name, or add --release"
+        has_run "$name" "$tests" || fail "${1%%=*}=$name names no test of these tiers: ${*:2}; check the name and the modules, or add --release"
     done
 }
 
