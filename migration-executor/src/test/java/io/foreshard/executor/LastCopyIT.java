@@ -263,6 +263,10 @@ class LastCopyIT {
         PostgresServer promoted = PostgresServer.start(folder, options.withPort(servers.us.port()));
         replacements.add(promoted);
         assertEquals(0, orders(promoted, 1));
+        TestClient.await(
+                "the executor's audit, before which commands refuse the store",
+                SOON,
+                () -> run("tables", "verify", rows.key()).out().contains("eu-1: "));
         Outcome homeless = run("tables", "verify", rows.key());
         assertEquals(1, homeless.code(), homeless.out());
         assertTrue(homeless.out().contains("FAILED  no partition is the customer's home;"), homeless.out());
