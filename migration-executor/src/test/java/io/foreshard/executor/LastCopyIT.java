@@ -212,6 +212,11 @@ class LastCopyIT {
             try (RedisServer replica = RedisServer.start(servers.folder.resolve("replica"), following)) {
                 TestClient.await(
                         "the replica", SOON, () -> primary.info("replication").contains("state=online"));
+                // The first replica gives the primary a new id, and the audit that follows aborts undecided moves.
+                TestClient.await(
+                        "the audit",
+                        SOON,
+                        () -> !client.store(AP).stamps().prove().hasChangedServer());
                 ItemId item = itemIn(EU);
                 replica.pause();
                 try {

@@ -15,10 +15,10 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.schemas.MigrationRequest;
@@ -51,7 +51,7 @@ public final class TestClient implements AutoCloseable {
     private static final Duration MAX = Duration.ofSeconds(30);
 
     private final ForeshardConfiguration configuration;
-    private final Map<PartitionId, PartitionStore> stores = new HashMap<>();
+    private final Map<PartitionId, AsyncPartitionStore> stores = new HashMap<>();
     private final EtcdClient etcd;
     private final ShardMap map;
     private final KafkaProducer<byte[], byte[]> producer;
@@ -87,8 +87,8 @@ public final class TestClient implements AutoCloseable {
         return map;
     }
 
-    public PartitionStore store(PartitionId id) {
-        PartitionStore store = stores.get(id);
+    public AsyncPartitionStore store(PartitionId id) {
+        AsyncPartitionStore store = stores.get(id);
         return store == null ? fail("no store " + id) : store;
     }
 
@@ -216,6 +216,6 @@ public final class TestClient implements AutoCloseable {
     public void close() {
         producer.close(Duration.ofSeconds(2));
         etcd.close();
-        stores.values().forEach(PartitionStore::close);
+        stores.values().forEach(AsyncPartitionStore::close);
     }
 }
