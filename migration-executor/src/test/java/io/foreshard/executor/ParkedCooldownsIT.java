@@ -150,7 +150,7 @@ class ParkedCooldownsIT {
         ItemId item = new ItemId("forgotten", "cart");
         MigrationRequest move = moveAndPark(item);
         Map<PartitionId, AsyncPartitionStore> stores =
-                PARTITIONS.stream().collect(Collectors.toMap(id -> id, id -> (AsyncPartitionStore) client.store(id)));
+                PARTITIONS.stream().collect(Collectors.toMap(id -> id, id -> client.store(id)));
         ErasurePlan plan = ErasurePlan.of(item.customerId(), client.etcd(), stores);
 
         CustomerErasure erasure = CustomerErasure.begin(plan, client.etcd(), stores, Instant.now());
