@@ -1,31 +1,23 @@
 package io.foreshard.stack.residency;
 
+import static io.foreshard.stack.residency.ShopCustomers.assertContains;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.controlplane.recovery.MapRepairs;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
-import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.operations.Servers;
-import io.foreshard.servers.Await;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,11 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Stores and etcd go back, are replaced or are lost under running services, and the runbook's commands bring the deployment back. The tests share it: each has
- * customers of its own, and must leave it without a fault. Every customer has a key and a row, which move together.
+ * customers of its own, and must leave it without a fault.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -49,11 +40,9 @@ class RecoveryIT {
     private static final String EU = "eu-pg";
     private static final String US = "us-1";
     private static final String REDIS = "us-redis";
-    private static final String IN_DOUBT = "is in doubt";
 
     private ShopDeployment deployment;
-    private ForeshardDataSource shop;
-    private String region = "eu";
+    private ShopCustomers customers;
 
     @BeforeAll
     void start() throws Exception {
@@ -63,7 +52,7 @@ class RecoveryIT {
                         deployment.sql(partition, "ALTER TABLE public.accounts ADD number bigserial UNIQUE"));
         deployment.run("tables", "sequences", "shop");
         deployment.restart("eu");
-        shop = deployment.dataSource("eu");
+        customers = new ShopCustomers(deployment, "eu", EU);
         awaitStamps();
     }
 
@@ -81,28 +70,29 @@ class RecoveryIT {
     @Test
     @Order(0)
     void aReadOnlyServerThatHasRestartedIsNamedAsTheCause() throws Exception {
-        create("reader", "kept");
+        customers.create("reader", "kept");
         deployment.sql(EU, "ALTER SYSTEM SET default_transaction_read_only = on");
         try {
             deployment.server(EU).stop();
             deployment.server(EU).restart();
             deployment.await(
                     "the cause",
-                    () -> refusalOf(sidecar -> sidecar.get("reader:cart"))
+                    () -> customers
+                            .refusalOf(sidecar -> sidecar.get("reader:cart"))
                             .matches("OVERLOADED .* partition eu-pg has restarted and is read-only.*"));
         } finally {
             deployment.sql(EU, "ALTER SYSTEM RESET default_transaction_read_only");
             deployment.sql(EU, "SELECT pg_reload_conf()");
         }
-        expect("reader", "kept");
+        customers.expect("reader", "kept");
     }
 
     @Test
     @Order(1)
     void aCrashNeedsNoOperatorAndNoEtcd() throws Exception {
-        write("crash", "kept");
-        move("crash", REDIS);
-        create("neighbour", "kept");
+        customers.write("crash", "kept");
+        customers.move("crash", REDIS);
+        customers.create("neighbour", "kept");
         deployment.etcd().stop();
         assertContains(deployment.run("tables", "verify", "neighbour"), "WARNING partition eu-pg is not verified");
         assertContains(deployment.run("tables", "check", "shop"), "us-1: installed");
@@ -111,8 +101,8 @@ class RecoveryIT {
             deployment.server(partition).restart();
         }
 
-        expect("crash", "kept");
-        expect("neighbour", "kept");
+        customers.expect("crash", "kept");
+        customers.expect("neighbour", "kept");
         deployment.etcd().restart();
         awaitStamps();
     }
@@ -121,30 +111,30 @@ class RecoveryIT {
     @Order(2)
     void aRestoredPartitionGetsNoSecondHomeAndServesNothingErased() throws Exception {
         for (String customer : List.of("stays", "leaves", "arrives", "erased")) {
-            create(customer, "night");
+            customers.create(customer, "night");
         }
-        move("arrives", US);
+        customers.move("arrives", US);
         Backups.take(deployment.server(EU), deployment.path("night"));
-        write("arrives", "morning");
-        create("new", "day");
-        move("new", US);
-        move("leaves", US);
-        move("arrives", EU);
+        customers.write("arrives", "morning");
+        customers.create("new", "day");
+        customers.move("new", US);
+        customers.move("leaves", US);
+        customers.move("arrives", EU);
         deployment.run("erase", "erased", "--yes", "--timeout", "1");
 
         Backups.restore(deployment.server(EU), deployment.path("night"));
 
         // The data source has last served this customer in the restored partition.
-        write("leaves", "after");
+        customers.write("leaves", "after");
         assertEquals(List.of("after"), deployment.sql(US, "SELECT note FROM public.accounts WHERE id = 'leaves'"));
-        expect("stays", "night");
-        expect("new", "day");
-        expectRefusal("arrives");
-        expectRefusal("erased");
+        customers.expect("stays", "night");
+        customers.expect("new", "day");
+        customers.expectRefusal("arrives");
+        customers.expectRefusal("erased");
         String partial = deployment.path("partial").toString();
         assertContains(failing("export", partial, "--customer", "arrives"), "2 failed");
         assertContains(
-                failing("import", partial, "--sidecar", "redis://127.0.0.1:" + deployment.port(region)),
+                failing("import", partial, "--sidecar", "redis://127.0.0.1:" + deployment.port(customers.region())),
                 "the export is incomplete");
         assertContains(failing("import", partial + "-missing"), "is no folder that this user may open");
         assertContains(failing("status", "--timeout", "1"), "moves among them; run foreshard reconcile");
@@ -156,79 +146,79 @@ class RecoveryIT {
 
         assertContains(repair(), "STALE_COPY      leaves:shop", "continues above");
 
-        expect("arrives", "morning");
-        expect("leaves", "after");
+        customers.expect("arrives", "morning");
+        customers.expect("leaves", "after");
         assertEquals(
                 List.of("leaves", "stays"),
                 deployment.sql(
                         EU, "SELECT id FROM public.accounts WHERE note = 'night' AND id <> 'arrives' ORDER BY 1"));
-        assertEquals("null", get("erased:cart"));
-        write("erased", "anew");
-        move("erased", US); // it would collide with the number that "new" has drawn
+        assertEquals("null", customers.get("erased:cart"));
+        customers.write("erased", "anew");
+        customers.move("erased", US); // it would collide with the number that "new" has drawn
         repair("--discard-stale");
-        move("leaves", EU);
-        expect("leaves", "after");
+        customers.move("leaves", EU);
+        customers.expect("leaves", "after");
     }
 
     @Test
     @Order(3)
     void afterARecoveryToAPointInTimeTheOldCopyBecomesTheHomeAgain() throws Exception {
-        write("point", "before");
-        move("point", US);
+        customers.write("point", "before");
+        customers.move("point", US);
         PostgresServer primary = deployment.postgresOf(EU);
         PostgresOptions untilThen = PostgresOptions.relaxed()
                 .with("recovery_target_name", "then")
                 .with("recovery_target_action", "promote");
         try (PostgresServer recovering = PostgresServer.startStandby(deployment.path("point"), untilThen, primary)) {
-            create("early", "replayed");
+            customers.create("early", "replayed");
             deployment.sql(EU, "SELECT pg_create_restore_point('then')");
-            write("point", "moved");
-            move("point", EU);
-            write("point", "lost");
+            customers.write("point", "moved");
+            customers.move("point", EU);
+            customers.write("point", "lost");
             deployment.await(
                     "the recovery", () -> Files.readString(recovering.log()).contains("archive recovery complete"));
         }
 
         Backups.restore(primary, deployment.path("point"));
 
-        expect("early", "replayed");
-        expectRefusal("point");
+        customers.expect("early", "replayed");
+        customers.expectRefusal("point");
         assertContains(repair(), "NO_HOME         point:cart", "us-1 has it as of");
-        expect("point", "moved");
+        customers.expect("point", "moved");
     }
 
     @Test
     @Order(4)
     void aRestoredRedisIsFencedAndRepairedAlike() throws Exception {
         for (String customer : List.of("out", "in", "gone")) {
-            create(customer, "night");
+            customers.create(customer, "night");
         }
-        move("out", REDIS);
-        move("gone", REDIS);
+        customers.move("out", REDIS);
+        customers.move("gone", REDIS);
         Backups.take(deployment.server(REDIS), deployment.path("redis-night"));
-        move("out", EU);
-        move("in", REDIS);
-        write("out", "day");
+        customers.move("out", EU);
+        customers.move("in", REDIS);
+        customers.write("out", "day");
         deployment.run("erase", "gone", "--yes", "--timeout", "1");
 
         Backups.restore(deployment.server(REDIS), deployment.path("redis-night"));
 
         assertContains(failing("check"), "FAILED  partition us-redis");
-        assertContains(get("in:cart"), IN_DOUBT);
+        assertContains(customers.get("in:cart"), ShopCustomers.IN_DOUBT);
         List<ItemId> keys = List.of(ItemId.parse("gone:cart"), ItemId.parse("out:cart"));
         assertEquals(
                 List.of(List.of(), List.of(EU)),
                 List.copyOf(deployment.owners(keys).values()));
         repair("--discard-stale");
-        expect("in", "night");
-        expect("out", "day");
-        assertEquals("null", get("gone:cart"));
+        customers.expect("in", "night");
+        customers.expect("out", "day");
+        assertEquals("null", customers.get("gone:cart"));
     }
 
     @Test
     @Order(5)
     void swappedAddressesAndAStagingCopyAreRefused() throws Exception {
-        create("real", "production");
+        customers.create("real", "production");
         deployment.set("tables.shop.lookUps", List.of("public.accounts.id"));
         deployment.run("tables", "install", "shop");
         dump(US, "staging");
@@ -239,10 +229,10 @@ class RecoveryIT {
             assertCommandsRefuseTheCopy();
             deployment.restart("eu");
             String unused = failing("migrate", "real:cart", "--to", US, "--wait", "--timeout", "20");
-            assertContains(get("point:cart"), "partition us-1 has a copy of its store");
-            expect("real", "production");
+            assertContains(customers.get("point:cart"), "partition us-1 has a copy of its store");
+            customers.expect("real", "production");
             assertContains(
-                    refusalOf(sidecar -> sidecar.sendCommand(
+                    customers.refusalOf(sidecar -> sidecar.sendCommand(
                             () -> "FORESHARD.FIND".getBytes(UTF_8), "public.accounts.id:shop", "nobody")),
                     "UNAVAILABLE the value could not be looked up");
             assertContains(
@@ -288,29 +278,18 @@ class RecoveryIT {
         deployment.run("migrate", "real:cart", "--to", REDIS, "--dry-run"); // it does not need us-1
     }
 
-    /** Returns the sidecar's error, or an empty text if it has answered. */
-    private String refusalOf(Consumer<Jedis> command) {
-        try (Jedis sidecar = deployment.connect(region)) {
-            sidecar.readwrite();
-            command.accept(sidecar);
-            return "";
-        } catch (JedisDataException e) {
-            return String.valueOf(e.getMessage());
-        }
-    }
-
     /** The customer would be in neither backup if it could move between the two. */
     @Test
     @Order(6)
     void backupsDuringAPauseHaveNoGapAndGiveOneCustomerBack() throws Exception {
-        write("commuter", "saved");
-        move("commuter", US);
+        customers.write("commuter", "saved");
+        customers.move("commuter", US);
         deployment.run("pause", "--reason", "backup");
         dump(EU, "side");
         String unused = failing("migrate", "commuter:shop", "--to", EU, "--wait", "--timeout", "2");
         dump(US, "side");
         deployment.run("resume");
-        write("commuter", "spoilt");
+        customers.write("commuter", "spoilt");
         String folder = deployment.path("commuter").toString();
 
         assertContains(
@@ -318,9 +297,9 @@ class RecoveryIT {
                 "1 key and 1 row");
 
         assertContains(load(folder), "0 keys and 0 rows; 2 skipped");
-        expect("commuter", "spoilt");
+        customers.expect("commuter", "spoilt");
         assertContains(load(folder, "--overwrite"), "1 key and 1 row");
-        expect("commuter", "saved");
+        customers.expect("commuter", "saved");
         deployment.run("erase", "commuter", "--yes", "--timeout", "1");
         assertContains(load(folder), "has been erased", "0 keys and 0 rows");
     }
@@ -329,7 +308,7 @@ class RecoveryIT {
     @Order(7)
     void anExportLoadsIntoPlainServersAndAnImportObeysPolicies() throws Exception {
         String odd = "tab\t\\.\n-- customer x\r\nä";
-        write("odd", odd);
+        customers.write("odd", odd);
         try (Jedis sidecar = deployment.connect("eu")) {
             sidecar.select(3);
             sidecar.hset("plain", Map.of("a", "1", "b", odd));
@@ -339,7 +318,7 @@ class RecoveryIT {
             assertLoadsIntoPlainServers(folder, odd);
 
             sidecar.del("plain");
-            ShopDeployment.sql(shop, "odd", "DELETE FROM public.accounts WHERE id = 'odd'");
+            ShopDeployment.sql(customers.shop(), "odd", "DELETE FROM public.accounts WHERE id = 'odd'");
             deployment.run("policy", "set", "america", "--customers", "odd", "--regions", "us");
             assertContains(load(folder.toString()), "Imported 1 key and 1 row");
 
@@ -377,10 +356,10 @@ class RecoveryIT {
     @Test
     @Order(8)
     void aRestoredEtcdIsNoticedAndGetsItsMapBack() throws Exception {
-        create("later", "kept");
+        customers.create("later", "kept");
         Backups.take(deployment.etcd(), deployment.path("etcd-night"));
         awaitStamps();
-        move("later", US);
+        customers.move("later", US);
         deployment.run("tables", "sign-up", "rowless:shop", "--region", "us", "--wait");
         awaitStamps();
 
@@ -391,8 +370,8 @@ class RecoveryIT {
         assertContains(repair(), "FORGOTTEN_COPY  later:shop");
         assertEquals(List.of(), deployment.sql(EU, "SELECT id FROM public.accounts WHERE id = 'later'"));
         assertContains(deployment.run("map", "get", "rowless:shop"), US);
-        move("later", EU);
-        expect("later", "kept");
+        customers.move("later", EU);
+        customers.expect("later", "kept");
     }
 
     @Test
@@ -403,9 +382,9 @@ class RecoveryIT {
         assertContains(repair(), "etcd is older than the stores", "MAP_BEHIND");
 
         deployment.run("init");
-        expect("crash", "kept");
-        expect("point", "moved");
-        move("point", EU);
+        customers.expect("crash", "kept");
+        customers.expect("point", "moved");
+        customers.move("point", EU);
     }
 
     @Test
@@ -421,83 +400,17 @@ class RecoveryIT {
         assertContains(failing("check"), "was given up as lost");
         deployment.remove(EU);
         deployment.restart("us");
-        region = "us";
-        shop = deployment.dataSource(region);
-        expect("point", "moved");
-        expect("new", "day");
+        customers = new ShopCustomers(deployment, "us", EU);
+        customers.expect("point", "moved");
+        customers.expect("new", "day");
         for (String customer : List.of("later", "a", "b", "c", "d", "e", "f")) {
-            write(customer, "fresh");
+            customers.write(customer, "fresh");
         }
-    }
-
-    /** While a sidecar takes its own partition for down, it creates new customers elsewhere. */
-    private void create(String customer, String value) throws Exception {
-        write(customer, value);
-        move(customer, EU);
-    }
-
-    private void write(String customer, String value) throws Exception {
-        assertEquals("OK", ask(sidecar -> sidecar.set(customer + ":cart", value)));
-        ShopDeployment.sql(
-                shop,
-                customer,
-                "INSERT INTO public.accounts (id, note) VALUES ('%s', '%s') ON CONFLICT (id) DO UPDATE SET note = excluded.note"
-                        .formatted(customer, value));
-    }
-
-    private void expect(String customer, String value) throws Exception {
-        assertEquals(value, get(customer + ":cart"));
-        assertEquals(
-                List.of(value),
-                ShopDeployment.sql(shop, customer, "SELECT note FROM public.accounts WHERE id = '" + customer + "'"));
-    }
-
-    private void expectRefusal(String customer) throws Exception {
-        assertContains(get(customer + ":cart"), "UNAVAILABLE", IN_DOUBT, "run foreshard reconcile");
-        var refused = assertThrows(
-                IllegalStateException.class,
-                () -> deployment.sql(EU, "SELECT foreshard_tables.enter('shop', '" + customer + "')"));
-        assertContains(refused.toString(), "FS001", IN_DOUBT);
-    }
-
-    private String get(String key) throws Exception {
-        return ask(sidecar -> String.valueOf(sidecar.get(key)));
-    }
-
-    /** Returns the first answer that is a value or a refusal in doubt. Other errors belong to a store that is restarting. */
-    private String ask(Function<Jedis, String> command) throws Exception {
-        AtomicReference<String> answer = new AtomicReference<>("");
-        Await.atMost(Duration.ofMinutes(1))
-                .everyMillis(100)
-                .until(() -> "an answer after " + answer + deployment.logs(), () -> {
-                    try (Jedis sidecar = deployment.connect(region)) {
-                        sidecar.readwrite();
-                        answer.set(command.apply(sidecar));
-                        return true;
-                    } catch (JedisDataException e) {
-                        answer.set(e.toString());
-                        return e.toString().contains(IN_DOUBT);
-                    }
-                });
-        return requireNonNull(answer.get());
-    }
-
-    /** An executor refuses moves for a moment after a store has restarted. */
-    private void move(String subject, String partition) {
-        AtomicReference<String> said = new AtomicReference<>("");
-        Await.atMost(Duration.ofMinutes(1))
-                .everyMillis(500)
-                .until(() -> "the move of " + subject + ": " + said + deployment.logs(), () -> {
-                    ShopDeployment.Outcome outcome =
-                            deployment.attempt("migrate", subject, "--to", partition, "--wait", "--timeout", "50");
-                    said.set(outcome.text());
-                    return outcome.code() == 0 || outcome.text().contains("already");
-                });
     }
 
     /** Waits until every store has a stamp from after the latest change of etcd. */
     private void awaitStamps() throws Exception {
-        try (Servers servers = new Servers(deployment.configuration(), new Region(region))) {
+        try (Servers servers = new Servers(deployment.configuration(), new Region(customers.region()))) {
             long now = new MapRepairs(servers.etcd()).freshEpoch();
             deployment.await(
                     "the stamps",
@@ -522,7 +435,9 @@ class RecoveryIT {
     }
 
     private String load(String folder, String... options) {
-        return run(List.of("import", folder, "--sidecar", "redis://127.0.0.1:" + deployment.port(region)), options);
+        return run(
+                List.of("import", folder, "--sidecar", "redis://127.0.0.1:" + deployment.port(customers.region())),
+                options);
     }
 
     private String run(List<String> command, String... options) {
@@ -537,9 +452,5 @@ class RecoveryIT {
         assertNotEquals(0, outcome.code(), outcome.text());
         System.out.println(outcome.text());
         return outcome.text();
-    }
-
-    private static void assertContains(String text, String... parts) {
-        Stream.of(parts).forEach(part -> assertTrue(text.contains(part), () -> "no '" + part + "' in: " + text));
     }
 }
