@@ -19,7 +19,7 @@ public final class PolicySet {
 
     private final Map<String, RankedPolicy> byId = new HashMap<>();
     private final NavigableSet<RankedPolicy> ordered = new TreeSet<>(RankedPolicy.NARROWEST_FIRST);
-    private final PolicyIndex index = new PolicyIndex();
+    private PolicyIndex index = new PolicyIndex();
 
     /** Adds a policy or replaces the one of this id. */
     public void put(OperatorPolicy policy) {
@@ -41,12 +41,17 @@ public final class PolicySet {
     public void replaceAll(Collection<OperatorPolicy> policies) {
         byId.clear();
         ordered.clear();
-        index.clear();
+        index = new PolicyIndex();
         policies.forEach(this::put);
     }
 
     /** The narrowest policy that matches, with the regions and the pin that it inherits, or empty. */
     public Optional<OperatorPolicy> of(ItemId item) {
+        OperatorPolicy decisive = index.decisive(item);
+        return decisive != null ? Optional.of(decisive) : resolve(item);
+    }
+
+    private Optional<OperatorPolicy> resolve(ItemId item) {
         OperatorPolicy narrowest = null;
         for (RankedPolicy ranked : index.of(item.customerId())) {
             if (!ranked.matchesItem(item.itemId())) {

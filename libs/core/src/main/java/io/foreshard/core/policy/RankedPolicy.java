@@ -21,6 +21,11 @@ record RankedPolicy(OperatorPolicy policy, int narrowness, boolean matchesAllIte
                 policy, policy.narrowness(), new Glob(policy.itemPattern()).matchesAll(), policy.inheritsResidency());
     }
 
+    /** Whether it answers for all items of its customers, and needs nothing from wider policies. */
+    boolean isDecisive() {
+        return matchesAllItems && !inheritsResidency;
+    }
+
     boolean matchesItem(String itemId) {
         return matchesAllItems || new Glob(policy.itemPattern()).matches(itemId);
     }

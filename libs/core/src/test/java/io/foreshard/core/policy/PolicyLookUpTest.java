@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.Glob;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +57,30 @@ class PolicyLookUpTest {
         }
     }
 
+    /** The ids of policies break a tie, and a pattern for items ranks above any customer. */
+    @Test
+    void aPatternThatIsAsNarrowAsACustomersOwnPolicyCanComeFirst() {
+        PolicySet policies = new PolicySet();
+        policies.replaceAll(List.of(
+                policy("own", "de-7", "*"),
+                policy("wide", "de-*", "*"),
+                policy("carts", "*", "cart"),
+                policy("escaped", "a\\*", "*"),
+                policy("before", "a?*", "*")));
+        assertEquals("own", idOf(policies, "de-7:profile"));
+        assertEquals("carts", idOf(policies, "de-7:cart"));
+        assertEquals("escaped", idOf(policies, "a*:profile"));
+
+        policies.put(policy("tie", "de-7*", "*"));
+        assertEquals("own", idOf(policies, "de-7:profile"));
+        policies.put(policy("earlier-tie", "de-7*", "*"));
+        assertEquals("earlier-tie", idOf(policies, "de-7:profile"));
+    }
+
+    private static String idOf(PolicySet policies, String key) {
+        return policies.of(ItemId.parse(key)).orElseThrow().id();
+    }
+
     /** A cost that grows with the square of the policies would take hours here. */
     @Test
     void aHundredThousandPoliciesAreAddedAndComparedOneByOne() {
@@ -70,8 +96,8 @@ class PolicyLookUpTest {
     }
 
     /**
-     * Both sets are asked for the same ten customers, so only the number of policies differs. A customer whose policy is not in the processor's caches costs
-     * several times more; that figure depends on the machine's memory, and is only printed.
+     * Each look-up builds its item anew, as a request does, for a customer drawn evenly from all that have a policy. Both sides thus do the same work, and
+     * the large one also pays for its misses in the processor's caches. The fastest round counts, because other processes can only add time.
      */
     @Test
     @Tag("release")
@@ -80,22 +106,21 @@ class PolicyLookUpTest {
         PolicySet many = onePerCustomer(100_000);
         double amongFew = Double.MAX_VALUE;
         double amongMany = Double.MAX_VALUE;
-        double uncached = Double.MAX_VALUE;
         for (int round = 0; round < 10; round++) {
             amongFew = Math.min(amongFew, nanosPerLookUp(few, 10));
-            amongMany = Math.min(amongMany, nanosPerLookUp(many, 10));
-            uncached = Math.min(uncached, nanosPerLookUp(many, 100_000));
+            amongMany = Math.min(amongMany, nanosPerLookUp(many, 100_000));
         }
 
         String result =
-                "a look-up takes %.0f ns among 10 policies and %.0f ns among 100,000, or %.0f ns for customers drawn from all of those"
-                        .formatted(amongFew, amongMany, uncached);
+                "a look-up takes %.0f ns among 10 policies and %.0f ns among 100,000".formatted(amongFew, amongMany);
         System.out.println(result);
         assertTrue(amongMany <= 3 * amongFew, result);
     }
 
+    /** The thread's processor time includes its waits for memory, but not those for a processor. */
     private double nanosPerLookUp(PolicySet policies, int customers) {
-        long start = System.nanoTime();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long start = threads.getCurrentThreadCpuTime();
         int found = 0;
         for (int i = 0; i < LOOK_UPS; i++) {
             found += policies.of(new ItemId(customer(random.nextInt(customers)), "cart"))
@@ -104,7 +129,7 @@ class PolicyLookUpTest {
                     : 0;
         }
         assertEquals(LOOK_UPS, found);
-        return (double) (System.nanoTime() - start) / LOOK_UPS;
+        return (double) (threads.getCurrentThreadCpuTime() - start) / LOOK_UPS;
     }
 
     private static PolicySet onePerCustomer(int customers) {
