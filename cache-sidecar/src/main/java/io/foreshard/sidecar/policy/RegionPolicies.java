@@ -25,6 +25,11 @@ public final class RegionPolicies {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegionPolicies.class);
 
+    /** Each glob costs a scan of the whole regional cache. With more than these, one scan asks the policies about every key instead. */
+    private static final int MAX_PURGE_GLOBS = 16;
+
+    private static final String ALL_KEYS = "*:*";
+
     private final Region region;
     private final ControlGroup controlGroup;
     private final PoliciesInForce policies = new PoliciesInForce();
@@ -106,7 +111,7 @@ public final class RegionPolicies {
                 .allMatch(policy -> policy.allowedRegions().isEmpty()
                         && policy.pinnedPartition().isEmpty());
         everythingMayBeHere = forbidden.isEmpty(); // before the purge, which removes what was added until now
-        onChange.accept(forbidden);
+        onChange.accept(forbidden.size() > MAX_PURGE_GLOBS ? List.of(ALL_KEYS) : forbidden);
         known.countDown();
     }
 

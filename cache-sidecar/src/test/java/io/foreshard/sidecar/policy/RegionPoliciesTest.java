@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,16 @@ class RegionPoliciesTest {
         assertTrue(allows("german[1]2:x"));
         know(policy("any", "us*", List.of("eu-west")));
         assertEquals(List.of("us*:*"), purges.get(2));
+    }
+
+    @Test
+    void a_policy_per_customer_costs_one_scan_of_the_cache() {
+        know(IntStream.range(0, 1000)
+                .mapToObj(i -> policy("of-" + i, "c" + i, List.of("eu-west")))
+                .toArray(PlacementPolicy[]::new));
+        assertEquals(List.of(List.of("*:*")), purges);
+        assertFalse(allows("c999:x"));
+        assertTrue(allows("c1000:x"));
     }
 
     @Test
