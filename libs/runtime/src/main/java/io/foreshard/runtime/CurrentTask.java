@@ -1,10 +1,12 @@
 package io.foreshard.runtime;
 
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets long work report to the task on whose thread it runs. A short round needs neither method: it makes progress by returning, and fails by throwing. On
- * a thread without a task both have no effect, so commands can share the work with services.
+ * Lets long work report to the task on whose thread it runs. A short round needs none of this: it makes progress by returning, and fails by throwing. On
+ * a thread without a task nothing is reported, so commands can share the work with services.
  */
 public final class CurrentTask {
 
@@ -25,6 +27,31 @@ public final class CurrentTask {
         TaskProgress progress = PROGRESS.get();
         if (progress != null) {
             progress.failed();
+        }
+    }
+
+    /**
+     * Passes work to another thread without waiting for it. The task hangs while it has such work and none of it has ended for ten minutes, however its own
+     * rounds fare.
+     */
+    public static void delegate(Executor executor, Runnable work) {
+        TaskProgress progress = PROGRESS.get();
+        if (progress == null) {
+            executor.execute(work);
+            return;
+        }
+        progress.delegated();
+        try {
+            executor.execute(() -> {
+                try {
+                    work.run();
+                } finally {
+                    progress.delegatedEnded();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            progress.delegatedEnded();
+            throw e;
         }
     }
 

@@ -17,6 +17,8 @@ final class TaskProgress {
     private long progressAtNanos;
     private long activeAtNanos;
     private long attemptSinceNanos;
+    private int delegated;
+    private long delegatedActiveAtNanos;
 
     /** @param recoveredAfter for how long work that has not ended must make progress before it has overcome a failure */
     TaskProgress(Ticker ticker, Duration recoveredAfter) {
@@ -60,16 +62,35 @@ final class TaskProgress {
         }
     }
 
+    synchronized void delegated() {
+        if (delegated++ == 0) {
+            delegatedActiveAtNanos = ticker.nanos();
+        }
+    }
+
+    synchronized void delegatedEnded() {
+        delegated--;
+        delegatedActiveAtNanos = ticker.nanos();
+    }
+
     synchronized boolean isFailing() {
         return failing;
     }
 
     /** Returns the given state, unless the task is hanging or failing. */
     synchronized TaskState stateOr(TaskState otherwise) {
-        if (working && ticker.nanos() - activeAtNanos >= HANGS_AFTER.toNanos()) {
+        if (roundHangs() || delegatedWaitNanos() >= HANGS_AFTER.toNanos()) {
             return TaskState.HANGING;
         }
         return failing ? TaskState.FAILING : otherwise;
+    }
+
+    private boolean roundHangs() {
+        return working && ticker.nanos() - activeAtNanos >= HANGS_AFTER.toNanos();
+    }
+
+    private long delegatedWaitNanos() {
+        return delegated == 0 ? 0 : ticker.nanos() - delegatedActiveAtNanos;
     }
 
     synchronized long failures() {
@@ -77,6 +98,6 @@ final class TaskProgress {
     }
 
     synchronized Duration sinceProgress() {
-        return Duration.ofNanos(ticker.nanos() - progressAtNanos);
+        return Duration.ofNanos(Math.max(ticker.nanos() - progressAtNanos, delegatedWaitNanos()));
     }
 }

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -93,6 +95,35 @@ class SupervisorTest {
         assertEquals(TaskState.HANGING, task.state());
         assertFalse(task.hasEnded());
         assertTrue(supervisor.health().passes());
+    }
+
+    @Test
+    void aTaskHangsWhileNoneOfTheWorkThatItHasDelegatedEnds() throws InterruptedException {
+        Queue<Runnable> otherThread = new ConcurrentLinkedQueue<>();
+        AtomicBoolean first = new AtomicBoolean(true);
+        RunningTask task = supervisor.start(Task.every("sweeper", RARELY, () -> {
+            if (first.getAndSet(false)) {
+                CurrentTask.delegate(otherThread::add, () -> {});
+                CurrentTask.delegate(otherThread::add, () -> {});
+            }
+            CurrentTask.reportProgress();
+            rounds.release();
+        }));
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+
+        nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+        task.wake();
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+        assertEquals(TaskState.HANGING, task.state());
+        assertEquals(Duration.ofMinutes(10), task.sinceProgress());
+
+        otherThread.remove().run();
+        assertEquals(ProbeResult.FINE, supervisor.health(), "a queue that advances does not hang");
+        otherThread.remove().run();
+        nanos.addAndGet(Duration.ofMinutes(10).toNanos());
+        task.wake();
+        assertTrue(rounds.tryAcquire(30, SECONDS));
+        assertEquals(ProbeResult.FINE, supervisor.health());
     }
 
     @Test

@@ -76,7 +76,7 @@ final class OldCopies {
             if (!pool.write(work(item, Math.max(1, TableGroupStore.fewRows)))
                     && large.size() < MAX_WAITING_LARGE
                     && large.add(item)) {
-                forLarge.execute(() -> setLargeAside(item));
+                CurrentTask.delegate(forLarge, () -> setLargeAside(item));
             }
         } catch (StoreException e) {
             report(item, e);

@@ -23,6 +23,12 @@ import io.foreshard.core.store.StoreCommand.Prepare;
 import io.foreshard.core.store.StoreCommand.Release;
 import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.partitions.postgres.PostgresPool;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.TaskState;
 import io.foreshard.servers.Await;
 import java.io.IOException;
 import java.sql.Connection;
@@ -31,9 +37,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -122,6 +131,42 @@ class LargeCustomerIT {
         assertEquals(
                 3_000,
                 shops.rows(US, "SELECT FROM orders WHERE customer_id = 45").size());
+    }
+
+    @Test
+    void theTaskHangsWhileALargeOldCopyIsNotSetAside() throws SQLException {
+        String orders = "SELECT FROM orders WHERE customer_id = 48";
+        shops.execute(EU, """
+                INSERT INTO customers (id, name) VALUES (48, 'Lea');
+                INSERT INTO orders (customer_id, amount) SELECT 48, -48 FROM generate_series(1, 2100)""");
+        assertEquals(Optional.empty(), new Move(shops.store(EU), shops.store(US), new ItemId("48", "shop")).commit());
+        // The other cases keep their old copies in the tables.
+        shops.executeAsSuperuser(
+                EU,
+                "UPDATE foreshard_tables.old_copy SET due = now() + CASE customer WHEN '48' THEN interval '0' ELSE '1 day' END");
+        Queue<Runnable> otherThread = new ConcurrentLinkedQueue<>();
+        AtomicLong nanos = new AtomicLong();
+        AtomicLong rounds = new AtomicLong();
+        try (PostgresPool pool = new PostgresPool(shops.options(EU, "mover"));
+                Resources resources = new Resources()) {
+            OldCopies copies = new OldCopies(pool, otherThread::add);
+            RunningTask task = new Supervisor(resources, nanos::get, List.of())
+                    .start(Task.every("set-aside", Duration.ofMillis(10), () -> {
+                        copies.setAside();
+                        rounds.incrementAndGet();
+                    }));
+            Await soon = Await.atMost(Duration.ofMinutes(1));
+            soon.until("the copy is passed on", () -> !otherThread.isEmpty());
+
+            nanos.set(Duration.ofMinutes(10).toNanos());
+            long before = rounds.get();
+            soon.until("a whole round after that time", () -> rounds.get() > before + 1);
+            assertEquals(TaskState.HANGING, task.state());
+
+            otherThread.remove().run();
+            assertEquals(List.of(), shops.rows(EU, orders));
+            assertEquals(TaskState.RUNNING, task.state());
+        }
     }
 
     @Test
