@@ -244,7 +244,7 @@ final class SidecarProcess implements Service {
     }
 
     private ProbeResult readiness() {
-        ProbeResult tasks = supervisor.health();
+        ProbeResult tasks = supervisor.readiness();
         return ready && !stopping ? readiness.addTo(tasks) : tasks.require(false, "it is starting or stopping");
     }
 

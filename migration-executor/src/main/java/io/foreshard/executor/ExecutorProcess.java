@@ -100,7 +100,7 @@ final class ExecutorProcess implements Service {
 
     private ProbeResult readiness() {
         return supervisor
-                .health()
+                .readiness()
                 .require(startUp.takesRequests(), "it is waiting for etcd and Kafka, or is stopping")
                 .require(session.plane().lease().isHeld(), "it has no lease in etcd")
                 .require(startUp.knowsPolicies(), "the placement policies are not known")

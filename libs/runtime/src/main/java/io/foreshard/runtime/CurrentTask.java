@@ -55,6 +55,13 @@ public final class CurrentTask {
         }
     }
 
+    static void reportDeferred(RuntimeException failure) {
+        TaskProgress progress = PROGRESS.get();
+        if (progress != null) {
+            progress.deferred(failure);
+        }
+    }
+
     static void run(TaskProgress progress, Task.Round work) throws InterruptedException {
         PROGRESS.set(progress);
         progress.begin();

@@ -112,7 +112,7 @@ final class Rounds {
     private void fail(RuntimeException failure) {
         recoverUnlessFailing();
         failuresInARow++;
-        progress.failed();
+        progress.threw(failure);
         if (isOutage.test(failure)) {
             outages.warn("task {}: {}: {}", task.name, task.consequence, failure.getMessage());
         } else {

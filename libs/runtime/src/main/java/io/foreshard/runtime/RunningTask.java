@@ -65,6 +65,10 @@ public final class RunningTask {
         return stopped ? Duration.ZERO : progress.sinceProgress();
     }
 
+    boolean isStalled() {
+        return progress.isStalled();
+    }
+
     long failures() {
         return progress.failures();
     }

@@ -70,8 +70,22 @@ public final class Supervisor {
 
     /** Only a dead task is a fault. One that fails or hangs is a doubt, because a restart does not bring back the server that it waits for. */
     public ProbeResult health() {
+        return judge(List.copyOf(tasks.values()));
+    }
+
+    /**
+     * Returns the health without the tasks that do a part of their work. What they leave undone, such as a user whose password file was deleted, can last
+     * for days and is the same in all processes. A load balancer that asks {@code /ready?strict} would remove them all, although they serve as before.
+     */
+    public ProbeResult readiness() {
+        return judge(tasks.values().stream()
+                .filter(task -> task.hasEnded() || task.isStalled())
+                .toList());
+    }
+
+    private static ProbeResult judge(List<RunningTask> tasks) {
         ProbeResult health = ProbeResult.FINE;
-        for (RunningTask task : tasks.values()) {
+        for (RunningTask task : tasks) {
             TaskState state = task.state();
             health = health.require(state != TaskState.DEAD, "task " + task.name() + " has ended unexpectedly")
                     .expect(state != TaskState.FAILING, "task " + task.name() + ": " + task.consequence())

@@ -1,6 +1,7 @@
 package io.foreshard.runtime;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Records when one task has made progress and when it has failed, and concludes whether it is failing or hanging. Thread-safe. */
 final class TaskProgress {
@@ -13,6 +14,9 @@ final class TaskProgress {
     private boolean working;
     private boolean failing;
     private boolean failedInThisRound;
+    private boolean brokenOff;
+    private @Nullable RuntimeException deferred;
+    private long roundSinceNanos;
     private long failures;
     private long progressAtNanos;
     private long activeAtNanos;
@@ -30,13 +34,16 @@ final class TaskProgress {
     synchronized void begin() {
         working = true;
         failedInThisRound = false;
+        deferred = null;
         activeAtNanos = ticker.nanos();
+        roundSinceNanos = activeAtNanos;
         attemptSinceNanos = activeAtNanos;
     }
 
     synchronized void advanced() {
         activeAtNanos = ticker.nanos();
         progressAtNanos = activeAtNanos;
+        noteThatRoundContinues();
         if (progressAtNanos - attemptSinceNanos >= recoveredAfter.toNanos()) {
             failing = false;
         }
@@ -48,6 +55,21 @@ final class TaskProgress {
         failures++;
         activeAtNanos = ticker.nanos();
         attemptSinceNanos = activeAtNanos;
+        noteThatRoundContinues();
+    }
+
+    private void noteThatRoundContinues() {
+        brokenOff &= activeAtNanos - roundSinceNanos < recoveredAfter.toNanos();
+    }
+
+    /** Records that the round has done the rest of its work, and is about to throw this. */
+    synchronized void deferred(RuntimeException failure) {
+        deferred = failure;
+    }
+
+    synchronized void threw(RuntimeException failure) {
+        failed();
+        brokenOff = !failure.equals(deferred);
     }
 
     synchronized void end() {
@@ -56,6 +78,7 @@ final class TaskProgress {
 
     /** Records that a round has returned, which is a success unless it has reported a failure. */
     synchronized void returned() {
+        brokenOff = false;
         if (!failedInThisRound) {
             failing = false;
             progressAtNanos = ticker.nanos();
@@ -83,6 +106,11 @@ final class TaskProgress {
             return TaskState.HANGING;
         }
         return failing ? TaskState.FAILING : otherwise;
+    }
+
+    /** Returns whether the task does none of its work, because its round hangs or the last one broke off. */
+    synchronized boolean isStalled() {
+        return brokenOff || roundHangs();
     }
 
     private boolean roundHangs() {

@@ -134,6 +134,31 @@ class RoundsTest {
     }
 
     @Test
+    void aRoundThatBreaksOffStallsTheTaskUntilOneDoesAPartOfTheWork() throws InterruptedException {
+        DeferredFailure refusal = new DeferredFailure();
+        refusal.add(new IllegalStateException("one copy is refused"));
+        Task.Round longAndFailing = () -> {
+            CurrentTask.reportFailure();
+            assertTrue(rounds.progress().isStalled());
+            nanos += Duration.ofMinutes(1).toNanos();
+            CurrentTask.reportFailure();
+            assertFalse(rounds.progress().isStalled());
+        };
+        for (Task.Round partial : List.<Task.Round>of(refusal::throwIfAny, CurrentTask::reportFailure, longAndFailing)) {
+            work = () -> {
+                throw new IllegalStateException("an outage");
+            };
+            rounds.next();
+            assertTrue(rounds.progress().isStalled());
+
+            work = partial;
+            rounds.next();
+            assertFalse(rounds.progress().isStalled());
+            assertEquals(TaskState.FAILING, rounds.state());
+        }
+    }
+
+    @Test
     void aDefectDoesNotEndTheTask() throws InterruptedException {
         work = () -> {
             throw new ArithmeticException("a defect");

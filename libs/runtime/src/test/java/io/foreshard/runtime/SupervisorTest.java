@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -47,7 +48,26 @@ class SupervisorTest {
         supervisor.start(Task.every("sweeper", OFTEN, failing).failureMeans("old copies stay"));
         assertTrue(rounds.tryAcquire(3, 30, SECONDS));
         assertEquals(new ProbeResult(List.of(), List.of("task sweeper: old copies stay")), supervisor.health());
+        assertEquals(supervisor.health(), supervisor.readiness());
         assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"failing\",task=\"sweeper\"} 1\n"));
+    }
+
+    @Test
+    void aTaskThatDoesAPartOfItsWorkIsNotHealthyAndLeavesTheProcessReady() throws InterruptedException {
+        DeferredFailure refusal = new DeferredFailure();
+        refusal.add(new IllegalStateException("one copy is refused"));
+        for (Map.Entry<String, Runnable> failing : Map.<String, Runnable>of(
+                        "secrets", CurrentTask::reportFailure, "set-aside", refusal::throwIfAny)
+                .entrySet()) {
+            Semaphore begun = new Semaphore(0);
+            supervisor.start(Task.every(failing.getKey(), OFTEN, () -> {
+                begun.release();
+                failing.getValue().run();
+            }));
+            assertTrue(begun.tryAcquire(2, 30, SECONDS));
+        }
+        assertEquals(2, supervisor.health().doubts().size());
+        assertEquals(ProbeResult.FINE, supervisor.readiness());
     }
 
     @Test
@@ -69,6 +89,7 @@ class SupervisorTest {
 
         nanos.set(Duration.ofDays(1).toNanos());
         assertEquals(new ProbeResult(List.of(), List.of("task sweeper hangs: old copies stay")), supervisor.health());
+        assertEquals(supervisor.health(), supervisor.readiness());
         assertTrue(supervisor.metrics().contains("foreshard_task_state{state=\"hanging\",task=\"sweeper\"} 1\n"));
         assertTrue(supervisor.metrics().contains("foreshard_task_progress_age_seconds{task=\"sweeper\"} 86400\n"));
     }
@@ -116,6 +137,7 @@ class SupervisorTest {
         assertTrue(rounds.tryAcquire(30, SECONDS));
         assertEquals(TaskState.HANGING, task.state());
         assertEquals(Duration.ofMinutes(10), task.sinceProgress());
+        assertEquals(ProbeResult.FINE, supervisor.readiness());
 
         otherThread.remove().run();
         assertEquals(ProbeResult.FINE, supervisor.health(), "a queue that advances does not hang");
@@ -133,6 +155,7 @@ class SupervisorTest {
             throw new OutOfMemoryError("planted");
         }));
         assertInstanceOf(OutOfMemoryError.class, uncaught.get(30, SECONDS));
+        assertFalse(supervisor.readiness().passes());
         assertFalse(supervisor.health().passes());
     }
 

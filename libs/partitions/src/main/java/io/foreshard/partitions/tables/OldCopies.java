@@ -5,6 +5,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.VisibleText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +29,7 @@ final class OldCopies {
     private final PostgresPool pool;
     private final Executor forLarge;
     private final Set<ItemId> large = ConcurrentHashMap.newKeySet();
-    private final AtomicReference<@Nullable StoreException> refusal = new AtomicReference<>();
+    private final DeferredFailure refusal = new DeferredFailure();
     private volatile boolean isInstalled;
 
     /** @param forLarge sets the copies of large customers aside, which may take minutes */
@@ -51,10 +50,7 @@ final class OldCopies {
             due.stream().filter(item -> !large.contains(item)).forEach(this::setSmallAside);
             CurrentTask.reportProgress();
         } while (due.size() == CLAIMED);
-        StoreException first = refusal.getAndSet(null);
-        if (first != null) {
-            throw first;
-        }
+        refusal.throwAndClear();
     }
 
     private List<ItemId> claim() {
@@ -100,7 +96,7 @@ final class OldCopies {
 
     private void report(ItemId item, StoreException failure) {
         String why = "the old copy of " + VisibleText.of(item) + " is not set aside: " + failure.getMessage();
-        refusal.compareAndSet(null, new StoreException(failure.code(), why, failure));
+        refusal.add(new StoreException(failure.code(), why, failure));
     }
 
     /** Whether the customer has an old copy here that is set aside, or is about to be. */
