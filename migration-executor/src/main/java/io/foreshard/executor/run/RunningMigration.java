@@ -1,7 +1,6 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
-import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Effect;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
@@ -10,8 +9,6 @@ import io.foreshard.core.migration.Phase;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.Step;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.core.migration.Transition;
-import io.foreshard.partitions.CutoverReservation;
 import io.foreshard.runtime.Callbacks;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,14 +17,13 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Drives one migration in this executor. It passes signals to the protocol one at a time and sends the effects to the workers. A ticket matches each answer to
- * its effect. Thread-safe.
+ * its effect. Its {@link FreezePermit} and its {@link TransitionReporter} share its lock. Thread-safe.
  */
 final class RunningMigration {
 
@@ -40,18 +36,13 @@ final class RunningMigration {
     private final RunnerContext context;
     private final Listener listener;
     private final Retries retries = new Retries();
+    private final FreezePermit freeze;
+    private final TransitionReporter reporter;
     private @Nullable Migration migration;
-    private @Nullable Transition planned;
     private @Nullable ScheduledFuture<?> wake;
-    private @Nullable ScheduledFuture<?> freezeDeadline;
-    private Optional<CutoverReservation> reservation = Optional.empty();
-    private boolean frozen;
     private boolean atRest;
     private boolean held;
     private boolean ended;
-    private long roundTrips;
-    private final LongAdder rowBytes = new LongAdder();
-    private Optional<Limit> heldBy;
     private ParkingState parking = ParkingState.POSSIBLE;
 
     private enum ParkingState {
@@ -77,12 +68,13 @@ final class RunningMigration {
     RunningMigration(RunnerContext context, Listener listener, Optional<Limit> heldBy) {
         this.context = context;
         this.listener = listener;
-        this.heldBy = heldBy;
+        this.reporter = new TransitionReporter(context, heldBy);
+        this.freeze = new FreezePermit(context, reporter::note, this::endFreeze);
     }
 
     /** @param first the protocol's first step */
     synchronized void begin(Step first) {
-        planned = first.transition().orElse(null);
+        first.transition().ifPresent(reporter::plan);
         enter(first);
     }
 
@@ -93,7 +85,7 @@ final class RunningMigration {
 
     /** Continues a migration that this executor has taken from the parked ones, and ends its cooldown. */
     synchronized void resume(ParkedRecord claimed) {
-        roundTrips = claimed.roundTrips();
+        reporter.addRoundTrips(claimed.roundTrips());
         enter(context.protocol().resume(claimed));
         accept(new Signal.Evict());
     }
@@ -117,11 +109,7 @@ final class RunningMigration {
             return Optional.empty();
         }
         parking = ParkingState.UNDER_WAY;
-        return Optional.of(new ParkedRecord(
-                new StoredRecord(at.record(), at.epoch(), at.revision()),
-                Math.max(at.copy().bytes(), rowBytes.sum()),
-                at.pause().length(),
-                roundTrips));
+        return Optional.of(reporter.toParked(at));
     }
 
     /** Ends the migration in this executor if it was parked. Otherwise it waits for the end of its cooldown here. */
@@ -177,7 +165,7 @@ final class RunningMigration {
 
     /** Returns whether the item is frozen, or the stores have not yet followed the commit. */
     synchronized boolean isCuttingOver() {
-        return frozen || isBetween(MigrationState.COMMITTED, MigrationState.RELEASING);
+        return freeze.isHeld() || isBetween(MigrationState.COMMITTED, MigrationState.RELEASING);
     }
 
     private boolean isBetween(MigrationState first, MigrationState last) {
@@ -225,11 +213,8 @@ final class RunningMigration {
         if (before.phase() == Phase.CREATING && next.phase() == Phase.READING) {
             listener.onRegistered();
         }
-        step.transition().ifPresent(transition -> report(next, transition));
-        countFrozen(next);
-        if (!needsReservation(next)) {
-            endReservation();
-        }
+        step.transition().ifPresent(transition -> reporter.report(next, transition));
+        freeze.follow(next);
         countAtRest(next);
         wakeAt(step.wakeAt());
         if (next.phase().isEnd()) {
@@ -239,53 +224,9 @@ final class RunningMigration {
         }
     }
 
-    /** The first state is reported once the record exists: a repeated request has none. */
-    private void report(Migration at, Transition transition) {
-        if (at.phase() == Phase.CREATING || at.phase() == Phase.REFUSED) {
-            return;
-        }
-        Transition first = planned;
-        planned = null;
-        if (first != null) {
-            context.observer().onTransition(at, first, cost());
-        }
-        context.observer().onTransition(at, transition, cost());
-    }
-
-    private MigrationObserver.Cost cost() {
-        MigrationObserver.Cost cost = new MigrationObserver.Cost(roundTrips, rowBytes.sum(), heldBy);
-        heldBy = Optional.empty();
-        return cost;
-    }
-
-    private void countFrozen(Migration at) {
-        boolean unserved = at.state() == MigrationState.FROZEN
-                || at.phase().isDelivering()
-                || (at.phase() == Phase.INTENDING && frozen)
-                || (frozen && (at.phase() == Phase.DECIDING_ABORT || at.phase() == Phase.THAWING));
-        if (unserved && !frozen) {
-            context.limits().froze();
-            frozen = true;
-        }
-        if (at.state() == MigrationState.FROZEN && freezeDeadline == null) {
-            freezeDeadline = context.after(context.settings().limits().maxFreeze(), this::endFreeze);
-        }
-        if (!unserved) {
-            countThawed();
-        }
-    }
-
-    private void countThawed() {
-        freezeDeadline = cancelled(freezeDeadline);
-        if (frozen) {
-            frozen = false;
-            context.limits().thawed();
-        }
-    }
-
     /** Aborts a freeze that lasts too long. It tries again later if no abort can be decided yet, as while a takeover waits for etcd. */
     private synchronized void endFreeze() {
-        freezeDeadline = null;
+        freeze.forgetDeadline();
         accept(new Signal.Abort("frozen for " + context.settings().limits().maxFreeze() + ", executor.freezeDeadline"));
     }
 
@@ -309,7 +250,7 @@ final class RunningMigration {
         boolean before = held;
         held = at != null
                 && at.phase() == Phase.INTENDING
-                && !frozen
+                && !freeze.isHeld()
                 && context.limits().isHeld(at.record().item());
         if ((held || before) && !ended) {
             // Once more after the end of the hold: the item may freeze only then.
@@ -338,8 +279,7 @@ final class RunningMigration {
     private void end(Migration last, Optional<Signal> by) {
         ended = true;
         wake = cancelled(wake);
-        countThawed();
-        endReservation();
+        freeze.release();
         listener.onEnded(this, last, by);
     }
 
@@ -358,10 +298,7 @@ final class RunningMigration {
     }
 
     private synchronized void note(Limits.Hold hold) {
-        if (hold.by().isPresent() && !heldBy.equals(hold.by())) {
-            context.limits().held(hold.by().get());
-            heldBy = hold.by();
-        }
+        reporter.note(hold);
     }
 
     /** Varies a delay, so that migrations that failed together do not try again together. */
@@ -375,7 +312,7 @@ final class RunningMigration {
         if (!isCurrent(at)) {
             return;
         }
-        if (at.phase() == Phase.INTENDING && !frozen && !mayFreeze(at, () -> pass(effect, at))) {
+        if (at.phase() == Phase.INTENDING && !freeze.isHeld() && !freeze.tryAcquire(at, () -> pass(effect, at))) {
             return;
         }
         if (isDeletionPaused()) {
@@ -387,74 +324,14 @@ final class RunningMigration {
         }
     }
 
-    /** Returns whether the item may be frozen now, and then counts it as frozen. Otherwise it runs {@code again} when that may have changed. */
-    private boolean mayFreeze(Migration at, Runnable again) {
-        Optional<Limits.Hold> byOperator = context.limits().operatorHold(at);
-        if (byOperator.isPresent()) {
-            endReservation();
-        } else if (reservation.isEmpty()) {
-            reservation = context.effects().reserve(at);
-            if (reservation.isPresent() && !reservation.get().ready().isDone()) {
-                // A store that fails here fails the next command too, and the protocol deals with that.
-                Callbacks.whenDone(reservation.get().ready(), (ready, failure) -> again.run());
-                return false;
-            }
-        }
-        Optional<Limits.Hold> hold = byOperator.or(context.limits()::tryFreeze);
-        hold.ifPresent(held -> {
-            note(held);
-            var unused = context.after(held.delay(), again);
-        });
-        frozen = hold.isEmpty();
-        return frozen;
-    }
-
-    /** After the decision a command may be repeated for as long as a store is down, so only its first try keeps the workers from other migrations. */
-    private static boolean needsReservation(Migration at) {
-        return switch (at.phase()) {
-            case INTENDING, FREEZING, PREPARING, COMMITTING, CUTTING_OVER -> true;
-            case ACTIVATING, THAWING -> at.attempt() == 0;
-            case DECIDING_ABORT -> at.attempt() == 0 && at.state() == MigrationState.FROZEN;
-            default -> false;
-        };
-    }
-
-    private void endReservation() {
-        Optional<CutoverReservation> ending = reservation;
-        reservation = Optional.empty();
-        ending.ifPresent(CutoverReservation::close);
-    }
-
     private void announceEnd(Effect.RemoveRecord remove, Migration at) {
-        Transition end = new Transition(
-                Optional.of(at.state()),
-                Optional.of(remove.record().state()),
-                endCause(remove, at),
-                at.detail(),
-                now(),
-                Duration.between(at.stateSince(), now()),
-                at.copy().bytes(),
-                at.pause().length());
-        Callbacks.whenDone(context.observer().beforeEnd(at, end, cost()), (published, failure) -> {
+        Callbacks.whenDone(reporter.reportEnd(remove, at), (published, failure) -> {
             if (failure == null) {
                 perform(remove, at);
             } else {
                 accept(new Signal.Failed(at.ticket(), "its end could not be published: " + failure.getMessage()));
             }
         });
-    }
-
-    /** An aborted migration ends for the reason that its record keeps. */
-    private static Cause endCause(Effect.RemoveRecord remove, Migration at) {
-        if (remove.record().state() != MigrationState.ABORTED) {
-            return at.cause();
-        }
-        for (Cause cause : Cause.values()) {
-            if (cause.name().equals(at.record().cause())) {
-                return cause;
-            }
-        }
-        return at.cause();
     }
 
     private void perform(Effect effect, Migration at) {
@@ -473,12 +350,12 @@ final class RunningMigration {
                 accept(new Signal.Failed(at.ticket(), "this executor holds no lease"));
                 return;
             }
-            roundTrips += Effects.roundTrips(effect, context.settings());
+            reporter.addRoundTrips(Effects.roundTrips(effect, context.settings()));
         }
         // A copy of rows takes as long as the customer is large: executor.migrationDeadline ends it.
         Callbacks.whenDone(
                 context.limits()
-                        .pacedRows(effect, this::note, rowBytes::add)
+                        .pacedRows(effect, this::note, reporter::addRowBytes)
                         .map(copy -> context.effects().perform(copy, at))
                         .orElseGet(() -> context.effects()
                                 .perform(effect, at)
