@@ -10,6 +10,7 @@ import io.foreshard.runtime.Service;
 import io.foreshard.servers.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -85,17 +86,23 @@ class SidecarHealthIT {
     }
 
     @Test
-    void theProbesNameAnOutageButDoNotAskForARestart() throws Exception {
+    void theProbesNameAnOutageButDoNotAskForARestart(@TempDir Path folder) throws Exception {
         int port = SidecarWorld.freePort();
+        Path password = Files.writeString(folder.resolve("bob"), "secret");
         try (SidecarWorld world = new SidecarWorld();
                 SidecarProcess sidecar = new SidecarProcess(
                         world.document()
                                 .set("partitions.us-1.region", "eu-west")
                                 .set("sidecars.eu-west.metricsPort", port)
+                                .set("sidecar.users.bob.passwordFile", password)
                                 .toConfiguration(Map.of()),
                         SidecarWorld.EU,
                         InstantSource.system())) {
             SOON.until("no doubt", () -> status(port, "/ready?strict") == 200);
+
+            Files.delete(password);
+            SOON.until("the locked-out user", () -> page(port, "/health").contains("task secrets"));
+            SOON.until("no doubt of its readiness", () -> status(port, "/ready?strict") == 200);
 
             world.usStore.stop();
             SOON.until("the failing task", () -> page(port, "/health").contains("task change-publisher-us-1"));
