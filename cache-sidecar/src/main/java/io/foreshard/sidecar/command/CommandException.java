@@ -1,11 +1,13 @@
 package io.foreshard.sidecar.command;
 
 import io.foreshard.sidecar.resp.Reply;
+import java.util.Set;
 
 /** A command that cannot be planned: the error to answer. Carries no stack trace, since clients cause it at will. */
 final class CommandException extends Exception {
 
     private static final long serialVersionUID = 1L;
+    private static final Set<String> CODES_OF_MISTAKES = Set.of("ERR", "NOSCRIPT");
 
     private final Reply.Failure.Kind kind;
 
@@ -33,7 +35,7 @@ final class CommandException extends Exception {
 
     /** Whether Redis would give the same error when it executes the command. */
     boolean isMistakeOfClient() {
-        return reply().text().startsWith("ERR ") || reply().text().startsWith("NOSCRIPT ");
+        return CODES_OF_MISTAKES.contains(reply().code());
     }
 
     Reply.Failure reply() {

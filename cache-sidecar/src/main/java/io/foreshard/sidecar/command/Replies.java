@@ -69,7 +69,8 @@ public final class Replies {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof HomeException failed) {
-            return new Reply.Failure(String.valueOf(cause.getMessage()), failed.blocksLaterWrites());
+            Reply.Failure.Kind kind = failed.foundNoRoom() ? Reply.Failure.Kind.NO_ROOM : Reply.Failure.Kind.ORDINARY;
+            return new Reply.Failure(String.valueOf(cause.getMessage()), failed.blocksLaterWrites(), kind);
         }
         LOG.error("a command failed", cause);
         return new Reply.Failure("ERR internal error; see the sidecar's log");

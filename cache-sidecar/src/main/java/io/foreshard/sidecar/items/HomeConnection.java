@@ -183,9 +183,7 @@ final class HomeConnection implements AutoCloseable {
                 ? ByteBudget.counted(answered.value().map(ItemValue::size).orElse(0L))
                 : 0;
         if (!homes.loaded().take(bytes)) {
-            read.result()
-                    .completeExceptionally(
-                            new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE));
+            read.result().completeExceptionally(HomeException.noRoom());
             return 0;
         }
         homes.onRead(read, outcome, asOfMillis);

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.Routing;
+import io.foreshard.sidecar.memory.ByteBudget;
 
 /**
  * An operation that no home did within its bounds. The message is the answer for the client: a code of Redis where there is one, what
@@ -14,15 +15,17 @@ public final class HomeException extends RuntimeException {
 
     private final Routing.Reason reason;
     private final boolean blocksLaterWrites;
+    private final boolean foundNoRoom;
 
     HomeException(Routing.Reason reason, String message) {
-        this(reason, message, reason == Routing.Reason.UNKNOWN);
+        this(reason, message, reason == Routing.Reason.UNKNOWN, false);
     }
 
-    private HomeException(Routing.Reason reason, String message, boolean blocksLaterWrites) {
+    private HomeException(Routing.Reason reason, String message, boolean blocksLaterWrites, boolean foundNoRoom) {
         super(message, null, false, false);
         this.reason = reason;
         this.blocksLaterWrites = blocksLaterWrites;
+        this.foundNoRoom = foundNoRoom;
     }
 
     /** @param why in words that clients may read; empty for nothing to add */
@@ -45,12 +48,22 @@ public final class HomeException extends RuntimeException {
     /** For a write that must not overtake an earlier one, which may still take effect. */
     public static HomeException behindUnknown(Key key) {
         return new HomeException(
-                Routing.Reason.UNREACHABLE, message(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN), true);
+                Routing.Reason.UNREACHABLE, message(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN), true, false);
     }
 
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
         return blocksLaterWrites;
+    }
+
+    /** For a read whose value this process had no memory for. */
+    public static HomeException noRoom() {
+        return new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE, false, true);
+    }
+
+    /** Returns whether it may succeed as soon as this process holds fewer values. */
+    public boolean foundNoRoom() {
+        return foundNoRoom;
     }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */

@@ -42,7 +42,9 @@ public sealed interface Reply {
             ORDINARY,
             UNKNOWN_COMMAND,
             UNKNOWN_SUBCOMMAND,
-            NO_SCRIPTS
+            NO_SCRIPTS,
+            /** A budget of memory had no room, so nothing was done. */
+            NO_ROOM
         }
 
         /** Starts the refusal of what Redis would do. Some clients turn an error that starts with ERR into an ordinary result, and nobody would notice. */
@@ -69,6 +71,12 @@ public sealed interface Reply {
 
         public static Failure unknownSubcommand(String rest) {
             return new Failure("ERR unknown subcommand " + rest, false, Kind.UNKNOWN_SUBCOMMAND);
+        }
+
+        /** Returns the first word, which RESP defines as the code of an error. */
+        public String code() {
+            int space = text.indexOf(' ');
+            return space < 0 ? text : text.substring(0, space);
         }
 
         /** Whether the sidecar refuses what Redis would do, in its own words. */

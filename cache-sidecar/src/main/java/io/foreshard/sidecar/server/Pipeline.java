@@ -1,6 +1,8 @@
 package io.foreshard.sidecar.server;
 
 import io.foreshard.sidecar.command.Plan;
+import io.foreshard.sidecar.command.Replies;
+import io.foreshard.sidecar.items.HomeException;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.resp.Reply;
@@ -27,7 +29,7 @@ final class Pipeline {
     /** Changes in work, and one command: others use the same homes. */
     private static final int MAX_CHANGES = 512;
 
-    static final Reply OUT_OF_MEMORY = new Reply.Failure("OVERLOADED " + ByteBudget.ADVICE);
+    static final Reply OUT_OF_MEMORY = Replies.failed(HomeException.noRoom());
 
     private final Deque<Slot> slots = new ArrayDeque<>();
     private final Deque<Slot> ready = new ArrayDeque<>();
@@ -184,7 +186,7 @@ final class Pipeline {
     /** The slot has its reply. Those of a run are completed in their order. */
     void completed(Slot slot) {
         chargeReply(slot);
-        if (OUT_OF_MEMORY.equals(slot.reply) && mayPostpone(slot)) {
+        if (slot.foundNoRoom() && mayPostpone(slot)) {
             postpone(slot);
             return;
         }

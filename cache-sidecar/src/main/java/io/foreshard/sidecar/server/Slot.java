@@ -87,6 +87,11 @@ final class Slot {
         this.startedNanos = startedNanos;
     }
 
+    /** Returns whether it was refused for lack of memory in this process. */
+    boolean foundNoRoom() {
+        return reply instanceof Reply.Failure failure && failure.kind() == Reply.Failure.Kind.NO_ROOM;
+    }
+
     /** Returns whether this command or one before it may still take effect, although it has been answered. */
     boolean isInDoubt() {
         return reply instanceof Reply.Failure failure && failure.isInDoubt();

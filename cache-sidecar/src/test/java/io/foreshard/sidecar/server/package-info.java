@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.sidecar.server;
+
+import org.jspecify.annotations.NullMarked;
