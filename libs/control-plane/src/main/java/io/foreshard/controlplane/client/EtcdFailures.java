@@ -6,10 +6,12 @@ import io.etcd.jetcd.common.exception.CompactedException;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.grpc.Status;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,6 +43,14 @@ public record EtcdFailures(String endpoints) {
                 : new ControlPlaneException(Code.BROKEN, "unexpected failure: " + cause, cause);
     }
 
+    /** Returns whether this link of a chain of causes is a timeout of etcd, or of the connection to it. */
+    public static boolean isTimeout(Throwable cause) {
+        return cause instanceof ConnectTimeoutException
+                || cause instanceof SslHandshakeTimeoutException
+                || (cause instanceof ControlPlaneException known && known.code() == Code.TIMEOUT)
+                || EtcdError.of(status(cause)).equals(Optional.of(EtcdError.TIMED_OUT));
+    }
+
     private static Code code(Throwable cause, boolean change) {
         if (cause instanceof TimeoutException) {
             return change ? Code.OUTCOME_UNKNOWN : Code.TIMEOUT;
@@ -65,12 +75,25 @@ public record EtcdFailures(String endpoints) {
 
     /** Some failures reach us as etcd's, others as gRPC's own. */
     private static Code code(Status status, Throwable failure, boolean change) {
-        Code byText = byText(String.valueOf(status.getDescription()).toLowerCase(Locale.ROOT));
-        if (byText != null) {
-            return byText;
-        }
+        return EtcdError.of(status)
+                .map(error -> code(error, change))
+                .orElseGet(() -> byStatus(status, failure, change));
+    }
+
+    private static Code code(EtcdError error, boolean change) {
+        return switch (error) {
+            case COMPACTED -> Code.COMPACTED;
+            case NO_SPACE -> Code.NO_SPACE;
+            case NO_LEADER -> Code.UNREACHABLE;
+            case TIMED_OUT -> change ? Code.OUTCOME_UNKNOWN : Code.UNREACHABLE;
+            case WRONG_PASSWORD, NO_USER, NO_LOGINS, INVALID_TOKEN -> Code.DENIED;
+        };
+    }
+
+    private static Code byStatus(Status status, Throwable failure, boolean change) {
         return switch (status.getCode()) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> Code.DENIED;
+            case NOT_FOUND -> Code.LEASE_LOST; // otherwise only calls that change etcd's members have it
             case RESOURCE_EXHAUSTED -> Code.OVERLOADED;
             case UNAVAILABLE -> neverSent(failure) || !change ? Code.UNREACHABLE : Code.OUTCOME_UNKNOWN;
             case INVALID_ARGUMENT, UNIMPLEMENTED, OUT_OF_RANGE -> Code.BROKEN;
@@ -87,26 +110,6 @@ public record EtcdFailures(String endpoints) {
     /** Under a request that was on its way; gRPC then does not always say that the server is unavailable. */
     private static boolean connectionBroke(Throwable failure) {
         return Throwables.getCausalChain(failure).stream().anyMatch(IOException.class::isInstance);
-    }
-
-    /** What etcd's own messages express more exactly than their status. */
-    private static @Nullable Code byText(String text) {
-        if (text.contains("compacted")) {
-            return Code.COMPACTED;
-        }
-        if (text.contains("lease not found")) {
-            return Code.LEASE_LOST;
-        }
-        if (text.contains("no leader")) {
-            return Code.UNREACHABLE;
-        }
-        if (text.contains("space exceeded")) {
-            return Code.NO_SPACE;
-        }
-        if (text.contains("authentication") || text.contains("user name is empty") || text.contains("auth token")) {
-            return Code.DENIED;
-        }
-        return null;
     }
 
     /** Only a refused or timed-out connection attempt proves that nothing left this machine. */

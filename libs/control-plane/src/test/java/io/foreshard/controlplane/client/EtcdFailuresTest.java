@@ -1,12 +1,15 @@
 package io.foreshard.controlplane.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
 import io.foreshard.controlplane.client.ControlPlaneException.Code;
 import io.grpc.Status;
 import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,22 @@ class EtcdFailuresTest {
     void anAnswerThatMakesNoSenseIsNotRetried() {
         assertEquals(Code.BROKEN, read(Status.UNKNOWN));
         assertEquals(Code.BROKEN, read(Status.UNIMPLEMENTED));
+    }
+
+    @Test
+    void wordsThatAreNotAnErrorOfEtcdLeaveTheOutcomeOfAChangeOpen() {
+        for (String words : List.of("no leader", "compacted", "lease not found", "space exceeded", "authentication")) {
+            assertEquals(Code.OUTCOME_UNKNOWN, change(Status.UNAVAILABLE.withDescription("a proxy: " + words)), words);
+        }
+    }
+
+    @Test
+    void aRequestThatEtcdHasGivenUpIsATimeoutAndMayStillTakeEffect() {
+        Status givenUp = Status.UNAVAILABLE.withDescription(
+                "etcdserver: request timed out, possibly due to previous leader failure");
+        assertEquals(Code.OUTCOME_UNKNOWN, change(givenUp));
+        assertTrue(EtcdFailures.isTimeout(givenUp.asRuntimeException()));
+        assertFalse(EtcdFailures.isTimeout(Status.UNAVAILABLE.asRuntimeException()));
     }
 
     private Code read(Status status) {
