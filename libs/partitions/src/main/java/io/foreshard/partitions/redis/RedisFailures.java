@@ -10,8 +10,6 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.NoSuchElementException;
-import java.util.Set;
-import redis.clients.jedis.exceptions.JedisAccessControlException;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
@@ -19,15 +17,11 @@ import redis.clients.jedis.exceptions.JedisException;
 /** What Redis' errors mean to a caller of the store. */
 final class RedisFailures {
 
-    /** First words of errors by which it refuses to begin. */
-    private static final Set<String> REFUSES_FOR_NOW =
-            Set.of("OOM", "LOADING", "BUSY", "READONLY", "MISCONF", "MASTERDOWN", "NOREPLICAS", "TRYAGAIN");
-
     private RedisFailures() {}
 
     static StoreException of(PartitionOptions options, boolean reads, JedisException failure) {
-        if (failure instanceof JedisAccessControlException || failure instanceof JedisDataException) {
-            return answered(options, failure);
+        if (failure instanceof JedisDataException answer) {
+            return answered(options, answer);
         }
         if (hasCause(failure, NoSuchElementException.class)) {
             return exception(Code.OVERLOADED, options, "has no free connection", failure);
@@ -48,14 +42,14 @@ final class RedisFailures {
                 && !hasCause(failure, SocketTimeoutException.class);
     }
 
-    private static StoreException answered(PartitionOptions options, JedisException failure) {
-        String first = String.valueOf(failure.getMessage()).split(" ", 2)[0];
-        if (REFUSES_FOR_NOW.contains(first)) {
-            return exception(Code.OVERLOADED, options, "refuses work for now", failure);
-        }
-        boolean rights = Set.of("NOAUTH", "WRONGPASS", "NOPERM").contains(first);
-        return exception(
-                Code.BROKEN, options, rights ? "refuses us; check user, password and rights" : "failed", failure);
+    private static StoreException answered(PartitionOptions options, JedisDataException failure) {
+        return switch (RedisError.of(failure)) {
+            case OOM, LOADING, BUSY, READONLY, MISCONF, MASTERDOWN, NOREPLICAS, TRYAGAIN ->
+                exception(Code.OVERLOADED, options, "refuses work for now", failure);
+            case NOAUTH, WRONGPASS, NOPERM ->
+                exception(Code.BROKEN, options, "refuses us; check user, password and rights", failure);
+            case OVERLOADED, UNKNOWN_COMMAND, OTHER -> exception(Code.BROKEN, options, "failed", failure);
+        };
     }
 
     private static boolean neverConnected(Throwable failure) {

@@ -18,13 +18,13 @@ final class RedisReplicas {
 
     private RedisReplicas() {}
 
-    /** A server that forbids {@code INFO} shows no replicas, and {@link RedisRequirements} warns of that. */
+    /** A server that forbids {@code INFO} shows no replicas, and {@link RedisRequirements} warns of that. Any other error is thrown, which keeps old copies. */
     static List<Progress> progress(RedisClient client) {
         try {
             return parse(client.info("replication"));
         } catch (JedisDataException refused) {
-            String message = String.valueOf(refused.getMessage());
-            if (!message.startsWith("NOPERM") && !message.startsWith("ERR unknown command")) {
+            RedisError error = RedisError.of(refused);
+            if (error != RedisError.NOPERM && error != RedisError.UNKNOWN_COMMAND) {
                 throw refused;
             }
             LOG.debug("INFO is not allowed", refused);

@@ -88,11 +88,11 @@ public final class SidecarClient implements AutoCloseable {
         try {
             return exchange.get();
         } catch (JedisDataException e) {
-            String answer = String.valueOf(e.getMessage());
-            boolean passes = answer.startsWith("TRYAGAIN") || answer.startsWith("OVERLOADED");
+            RedisError error = RedisError.of(e);
+            boolean passes = error == RedisError.TRYAGAIN || error == RedisError.OVERLOADED;
             throw new StoreException(
                     passes ? StoreException.Code.OVERLOADED : StoreException.Code.BROKEN,
-                    "the sidecar answers: " + answer,
+                    "the sidecar answers: " + e.getMessage(),
                     e);
         } catch (JedisException e) {
             throw new StoreException(

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.redis;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 class RedisFailuresTest {
 
@@ -23,6 +26,15 @@ class RedisFailuresTest {
         try (Connection connection = new Connection(loopback.getHostAddress(), port)) {
             assertFalse(
                     RedisFailures.isDeadConnection(assertThrows(JedisConnectionException.class, connection::connect)));
+        }
+    }
+
+    @Test
+    void onlyTheWholeFirstWordIsTheCodeOfAnAnswer() {
+        assertEquals(RedisError.NOPERM, RedisError.of(new JedisDataException("NOPERM this user may not")));
+        assertEquals(RedisError.LOADING, RedisError.of(new JedisDataException("LOADING")));
+        for (String other : List.of("NOPERMANENT link", "BUSYKEY exists", "ERR a proxy says NOPERM", "")) {
+            assertEquals(RedisError.OTHER, RedisError.of(new JedisDataException(other)), other);
         }
     }
 

@@ -286,6 +286,23 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
     }
 
     @Test
+    void aServerThatForbidsOrLacksInfoShowsNoReplicas() {
+        RedisOptions withoutInfo = RedisOptions.relaxedStore().with("rename-command", "INFO \"\"");
+        try (RedisServer server = RedisServer.start(folder.resolve("without-info"), withoutInfo);
+                RedisClient admin = admin(server)) {
+            assertEquals(List.of(), RedisReplicas.progress(admin));
+        }
+        try (RedisServer server = RedisServer.start(folder.resolve("forbidden-info"));
+                RedisClient admin = admin(server)) {
+            var unused = admin.executeCommand(new CommandArguments(Protocol.Command.ACL)
+                    .add("SETUSER")
+                    .add("default")
+                    .add("-info"));
+            assertEquals(List.of(), RedisReplicas.progress(admin));
+        }
+    }
+
+    @Test
     void aRestartedServerHasAnotherName() {
         try (RedisServer server = RedisServer.start(folder.resolve("restarted"));
                 PartitionStore store = open(HERE, server)) {
