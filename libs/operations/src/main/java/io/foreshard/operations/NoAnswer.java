@@ -1,8 +1,9 @@
 package io.foreshard.operations;
 
 import com.google.common.base.Throwables;
-import io.foreshard.controlplane.client.ControlPlaneException;
+import io.foreshard.controlplane.client.EtcdFailures;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -35,18 +36,14 @@ public final class NoAnswer {
         return cause instanceof TimeoutException
                 || cause instanceof SocketTimeoutException
                 || cause instanceof org.apache.kafka.common.errors.TimeoutException
-                || (cause instanceof ControlPlaneException etcd && etcd.code() == ControlPlaneException.Code.TIMEOUT)
                 || (cause instanceof StoreException store && store.code() == StoreException.Code.OUTCOME_UNKNOWN)
-                // Drivers and pools report some of their timeouts only in words.
-                || (cause.getCause() == null && saysTimedOut(cause));
+                || EtcdFailures.isTimeout(cause)
+                || PostgresFailures.isTimeout(cause);
     }
 
+    /** Our timeouts for connecting are shorter than that of the operating system, which would be a plain {@link ConnectException} too. */
     private static boolean isRefusal(Throwable cause) {
-        return cause instanceof ConnectException && !saysTimedOut(cause);
-    }
-
-    private static boolean saysTimedOut(Throwable cause) {
-        return String.valueOf(cause.getMessage()).contains("timed out");
+        return cause instanceof ConnectException && !isTimeout(cause);
     }
 
     /** Returns whether the host answers that nothing listens on the port. */

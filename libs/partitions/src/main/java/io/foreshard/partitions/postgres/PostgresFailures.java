@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +58,7 @@ public final class PostgresFailures {
     /** Before a statement was sent. */
     static StoreException connecting(PartitionOptions options, SQLException failure) {
         String state = rootState(failure);
-        boolean poolIsFull = failure instanceof SQLTransientConnectionException && failure.getCause() == null;
-        if (poolIsFull || ROLLED_BACK.contains(state)) {
+        if (isPoolFull(failure) || ROLLED_BACK.contains(state)) {
             return exception(Code.OVERLOADED, options, "gives no connection", failure);
         }
         if (state.startsWith("28") || state.startsWith("3D") || state.startsWith("42")) {
@@ -68,6 +68,16 @@ public final class PostgresFailures {
             return exception(Code.UNREACHABLE, options, "rejects the connection; check the password and TLS", failure);
         }
         return exception(Code.UNREACHABLE, options, "cannot be reached; is it running?", failure);
+    }
+
+    /** The pool attaches the failure of its last attempt to connect, if one has ended. */
+    private static boolean isPoolFull(Throwable failure) {
+        return failure instanceof SQLTransientConnectionException && failure.getCause() == null;
+    }
+
+    /** Returns whether this link of a chain of causes is a timeout of the login, or of the wait for the pool. */
+    public static boolean isTimeout(Throwable cause) {
+        return cause instanceof SQLTimeoutException || isPoolFull(cause);
     }
 
     /** After a statement was sent. A read has no effect, so one that got no answer just did not reach it. */

@@ -5,10 +5,14 @@ import io.foreshard.partitions.StoreGate;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.util.PSQLState;
 
 /** Opens the connections of a pool, and shows the proof of each to the gate before anybody can use it. The password is read anew each time. Thread-safe. */
 @SuppressWarnings("serial") // a pool never serializes its source
@@ -36,7 +40,7 @@ final class ProvenConnections extends PGSimpleDataSource {
         properties.putAll(overrides);
         options.user().ifPresent(user -> properties.setProperty("user", user));
         options.password().ifPresent(password -> properties.setProperty("password", password.value()));
-        Connection connection = DriverManager.getConnection(url, properties);
+        Connection connection = logIn(properties);
         try {
             Optional<StoreGate> gate = options.gate().filter(StoreGate::observesConnections);
             if (gate.isPresent()) {
@@ -46,6 +50,21 @@ final class ProvenConnections extends PGSimpleDataSource {
         } catch (SQLException | RuntimeException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    /** The driver gives its login timeout no type, cause or SQLSTATE of its own, so only the time that has passed separates it from other failures. */
+    private Connection logIn(Properties properties) throws SQLException {
+        long timeoutNanos = TimeUnit.SECONDS.toNanos(PGProperty.LOGIN_TIMEOUT.getInt(properties));
+        long beganNanos = System.nanoTime();
+        try {
+            return DriverManager.getConnection(url, properties);
+        } catch (SQLException e) {
+            boolean isUnexplained = e.getCause() == null
+                    && PSQLState.CONNECTION_UNABLE_TO_CONNECT.getState().equals(e.getSQLState());
+            throw isUnexplained && System.nanoTime() - beganNanos >= timeoutNanos
+                    ? new SQLTimeoutException(e.getMessage(), e.getSQLState(), e)
+                    : e;
         }
     }
 }
