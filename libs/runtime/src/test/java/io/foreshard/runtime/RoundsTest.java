@@ -144,7 +144,8 @@ class RoundsTest {
             CurrentTask.reportFailure();
             assertFalse(rounds.progress().isStalled());
         };
-        for (Task.Round partial : List.<Task.Round>of(refusal::throwIfAny, CurrentTask::reportFailure, longAndFailing)) {
+        for (Task.Round partial :
+                List.<Task.Round>of(refusal::throwIfAny, CurrentTask::reportFailure, longAndFailing)) {
             work = () -> {
                 throw new IllegalStateException("an outage");
             };
