@@ -9,7 +9,7 @@
 --   MOVES    nothing moves
 --   UNLISTED as MOVES, and no customer is erased
 --   RECORDED the first installation adds the subject to known
---   WAIVED   nothing is refused, because the release that first installed the group did not refuse it
+--   WAIVED   nothing is refused, because an earlier release did not refuse it
 --   GRANT    as ALL, but the current user can run the remedy, and the installation does
 --   UPDATE   a move cannot update rows of the subject, which only the copy of a large customer may need
 --   SILENCE  moves have to switch off the application's triggers and rules, and may
@@ -47,12 +47,14 @@ WITH RECURSIVE parameter AS (
     WHERE conrelid IN (SELECT id FROM receiving) OR confrelid IN (SELECT id FROM part)
 ), unlisted AS (
     -- The application's tables that are in no list and do not reference the group. A column named id says nothing about customers.
+    -- A role named foreshard creates its tables in our schema unless it names another one. Earlier releases have recorded none of these strays.
     SELECT c.oid::regclass AS id, c.relname, n.nspname, p.key <> 'id' AND c.relnamespace IN (SELECT relnamespace FROM member)
         AND EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attname = p.key::name)
-        AND (p.is_upgraded IS NOT TRUE OR c.oid NOT IN (SELECT parent FROM reference)) AS has_key
-    FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+        AND (p.is_upgraded IS NOT TRUE OR c.oid NOT IN (SELECT parent FROM reference)) AS has_key, is_stray
+    FROM parameter p, pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace,
+        LATERAL (SELECT n.nspname = 'foreshard' AND c.relnamespace NOT IN (SELECT relnamespace FROM member)) s (is_stray)
     WHERE c.oid >= 16384 AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|foreshard_tables)$)'
-        AND NOT (n.nspname = 'foreshard' AND c.relnamespace NOT IN (SELECT relnamespace FROM member))
+        AND NOT (is_stray AND c.relname IN ('schema_version', 'partition', 'item', 'operation', 'change_log', 'change_log_floor', 'customer_owner'))
         AND c.oid NOT IN (SELECT id FROM receiving UNION ALL SELECT id FROM staying UNION ALL SELECT child FROM reference)
         AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = c.oid AND t.tgname = 'zz_foreshard_row')
 ), link AS (
@@ -220,8 +222,9 @@ UNION ALL
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
     FROM parameter, unlisted WHERE has_key
     UNION ALL
-    SELECT CASE WHEN known IS NULL THEN 'RECORDED' WHEN is_lenient THEN 'WAIVED' ELSE 'UNLISTED' END, id,
-        format('table %s is new and in no list of the group, so it may hold rows of customers that would stay behind', id),
+    SELECT CASE WHEN known IS NULL AND NOT is_stray THEN 'RECORDED' WHEN is_lenient OR is_stray AND is_strict IS NOT TRUE THEN 'WAIVED' ELSE 'UNLISTED' END, id,
+        format('table %s is %s and in no list of the group, so it may hold rows of customers that would stay behind', id,
+            CASE WHEN is_stray THEN 'in the schema foreshard' ELSE 'new' END),
         'add it to tables:, shared: or stay:, and run foreshard tables install'
     FROM parameter, unlisted
     WHERE NOT has_key AND (format('%I.%I', nspname, relname) = ANY (known) OR relname LIKE ANY (patterns) OR nspname || '.' || relname LIKE ANY (patterns)) IS NOT TRUE

@@ -152,3 +152,25 @@ DROP SCHEMA foreshard_tables CASCADE;
 CREATE TABLE flags (name text);
 --! move b
 --! move a
+
+--! case a table in the schema foreshard gets a warning, and stops a strict group
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! warnings
+--! both postgres
+CREATE TABLE foreshard.reviews (owner_id int); ALTER TABLE foreshard.reviews OWNER TO app;
+--! check
+--! warnings: table foreshard.reviews is in the schema foreshard
+--! move b
+--! group owner_id notes =strict
+--! install: table foreshard.reviews is in the schema foreshard
+--! move a: reviews is in the schema foreshard
+--! both postgres
+GRANT USAGE ON SCHEMA foreshard TO app;
+--! group owner_id notes -foreshard.reviews =strict
+--! install
+--! move a
