@@ -73,7 +73,7 @@ public record Examination(PartitionConfiguration partition, StoreProof proof, Kn
                                 + accept;
                     case GIVEN_UP -> "was given up as lost; remove it from the configuration, or " + accept;
                     case EMPTY ->
-                        "has an empty store, although it had data; correct its address or restore it, or run foreshard init to continue without its data";
+                        "has an empty store, although it had data; correct its address or restore it; only if its data is lost for good, run foreshard init";
                     case CURRENT, RESTARTED, BEHIND, AHEAD_OF_ETCD -> null;
                 });
     }
