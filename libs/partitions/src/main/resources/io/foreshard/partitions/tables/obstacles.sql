@@ -222,7 +222,8 @@ UNION ALL
         format('add %s to tables:, or to stay: if its rows are not to move; then run foreshard tables install', id)
     FROM parameter, unlisted WHERE has_key
     UNION ALL
-    SELECT CASE WHEN known IS NULL AND NOT is_stray THEN 'RECORDED' WHEN is_lenient OR is_stray AND is_strict IS NOT TRUE THEN 'WAIVED' ELSE 'UNLISTED' END, id,
+    SELECT CASE WHEN is_stray AND (is_strict IS NOT TRUE OR known IS NULL) THEN 'WAIVED'
+            WHEN known IS NULL THEN 'RECORDED' WHEN is_lenient THEN 'WAIVED' ELSE 'UNLISTED' END, id,
         format('table %s is %s and in no list of the group, so it may hold rows of customers that would stay behind', id,
             CASE WHEN is_stray THEN 'in the schema foreshard' ELSE 'new' END),
         'add it to tables:, shared: or stay:, and run foreshard tables install'

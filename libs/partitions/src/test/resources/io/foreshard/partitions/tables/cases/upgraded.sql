@@ -153,7 +153,7 @@ CREATE TABLE flags (name text);
 --! move b
 --! move a
 
---! case a table in the schema foreshard gets a warning, and stops a strict group
+--! case a table in the schema foreshard gets a warning, and stops the moves of a strict group, but no sign-up
 --! group owner_id notes
 --! both
 CREATE TABLE notes (owner_id int PRIMARY KEY);
@@ -169,6 +169,12 @@ CREATE TABLE foreshard.reviews (owner_id int); ALTER TABLE foreshard.reviews OWN
 --! group owner_id notes =strict
 --! install: table foreshard.reviews is in the schema foreshard
 --! move a: reviews is in the schema foreshard
+--! a
+SELECT foreshard_tables.sign_up('g', '2', 'b');
+--! customer 2
+--! commit b
+--! settle
+--! customer 1
 --! both postgres
 GRANT USAGE ON SCHEMA foreshard TO app;
 --! group owner_id notes -foreshard.reviews =strict
