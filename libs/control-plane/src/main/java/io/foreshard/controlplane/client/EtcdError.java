@@ -18,8 +18,8 @@ enum EtcdError {
     NO_LEADER("etcdserver: no leader"),
     /** It is UNAVAILABLE, and the text may continue with a likely cause. */
     TIMED_OUT("etcdserver: request timed out"),
-    /** A malformed request is INVALID_ARGUMENT too. */
-    WRONG_PASSWORD("etcdserver: authentication failed"),
+    /** A malformed request is INVALID_ARGUMENT too. The prefix is another one if the user has no password at all. */
+    WRONG_PASSWORD("authentication failed"),
     NO_USER("etcdserver: user name is empty"),
     NO_LOGINS("etcdserver: authentication is not enabled"),
     /** A watch gets no status, but only this reason for its end. */
