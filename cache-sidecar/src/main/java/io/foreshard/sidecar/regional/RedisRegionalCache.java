@@ -339,7 +339,7 @@ public final class RedisRegionalCache implements RegionalCache {
             List<byte[]> unlink = new ArrayList<>(RedisConnection.words("UNLINK"));
             page.stream()
                     .skip(1)
-                    .filter(name -> forbidden.test(RegionalRedis.key(name)))
+                    .filter(name -> isForbidden(RegionalRedis.key(name), forbidden))
                     .forEach(unlink::add);
             if (unlink.size() > 1) {
                 if (call(unlink).isEmpty()) {
@@ -350,6 +350,15 @@ public final class RedisRegionalCache implements RegionalCache {
             cursor = text(page.get(0));
         } while (!cursor.equals("0"));
         return true;
+    }
+
+    /** A name that is no item's holds no copy, and must not end the purge. */
+    private static boolean isForbidden(Key key, Predicate<Key> forbidden) {
+        try {
+            return forbidden.test(key);
+        } catch (IllegalArgumentException noItem) {
+            return false;
+        }
     }
 
     /** Returns whether Redis answers. */

@@ -384,6 +384,16 @@ class RedisRegionalCacheIT {
         assertFalse(redis.exists("fsc:german:x"));
     }
 
+    @Test
+    void a_purge_passes_over_a_name_that_is_no_item() {
+        fill(one, copy(key("german:x"), 1, 1), read(one, key("german:x")).token());
+        await("the copy", () -> redis.exists("fsc:german:x"));
+        redis.set("fsc::x", "another program's");
+        one.purge(List.of("*:*"), key -> key.item().customerId().equals("german"));
+        await("the purge", () -> !redis.exists("fsc:german:x"));
+        assertTrue(redis.exists("fsc::x"));
+    }
+
     /** What an event loop finds that reads all of them in one turn, in the order of the answers. */
     private List<Found> askInOneTurn(RedisRegionalCache cache, List<Key> keys) throws Exception {
         List<Found> heard = new ArrayList<>();
