@@ -33,6 +33,7 @@
     <module>libs/configuration</module>
     <module>libs/console</module>
     <module>libs/logs</module>
+    <module>libs/analysis</module>
     <module>libs/tls</module>
     <module>libs/partitions</module>
     <module>libs/control-plane</module>
@@ -145,6 +146,7 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-flink-runtime</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-local-stack</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-analysis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId><version>${project.version}</version></dependency>

@@ -22,6 +22,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-control-plane</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-analysis</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-operations</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-whatif</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

@@ -19,6 +19,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-schemas</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-configuration</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-logs</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-analysis</artifactId></dependency>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
