@@ -3,10 +3,10 @@ package io.foreshard.flink.topics;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.flink.wire.Incoming;
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
 import io.foreshard.schemas.DeadLetter;
-import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.ProducerSettings;
 import java.io.Serializable;
@@ -147,24 +147,35 @@ public final class JobWiring {
 
     /** Sends records to a topic. */
     public <T extends SpecificRecord> void write(DataStream<T> records, RecordSink<T> sink) {
-        write(records, sink, delivery);
+        write(records, sink, Outgoing::of);
+    }
+
+    /**
+     * Sends records with Kafka headers to a topic. The packing adds a header that is constant or follows from the record. An operator that knows more
+     * emits {@link Outgoing} records itself, and the packing passes them on.
+     */
+    public <E, T extends SpecificRecord> void write(
+            DataStream<E> elements, RecordSink<T> sink, RecordSink.Packing<E, T> packing) {
+        write(elements, sink, packing, delivery);
     }
 
     /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
     public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
-        write(records, sink, DeliveryGuarantee.AT_LEAST_ONCE);
+        write(records, sink, Outgoing::of, DeliveryGuarantee.AT_LEAST_ONCE);
     }
 
-    private <T extends SpecificRecord> void write(
-            DataStream<T> records, RecordSink<T> sink, DeliveryGuarantee guarantee) {
+    private <E, T extends SpecificRecord> void write(
+            DataStream<E> elements, RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
         String name = sink.topic().topicName();
-        records.sinkTo(kafkaSink(sink, guarantee)).name(name + " sink").uid("sink-" + name);
+        elements.sinkTo(kafkaSink(sink, packing, guarantee))
+                .name(name + " sink")
+                .uid("sink-" + name);
     }
 
     /** Sends records to a topic, with their customers as keys. */
     public <T extends SpecificRecord> void writeByCustomer(DataStream<T> records, Topic topic, CustomerOf<T> customer) {
         Class<T> type = records.getType().getTypeClass();
-        write(records, new RecordSink<>(type, topic, record -> RecordKeys.ofCustomer(customer.apply(record))));
+        write(records, RecordSink.byCustomer(type, topic, customer));
     }
 
     /** The id of a record's customer. */
@@ -214,16 +225,17 @@ public final class JobWiring {
         return properties;
     }
 
-    private <T extends SpecificRecord> KafkaSink<T> kafkaSink(RecordSink<T> sink, DeliveryGuarantee guarantee) {
+    private <E, T extends SpecificRecord> KafkaSink<E> kafkaSink(
+            RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
         String topic = configuration.kafka().name(sink.topic());
         Properties properties = toProperties(ProducerSettings.reliable(client));
         properties.setProperty("linger.ms", Long.toString(LINGER.toMillis()));
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
         properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));
-        return KafkaSink.<T>builder()
+        return KafkaSink.<E>builder()
                 .setKafkaProducerConfig(properties)
-                .setRecordSerializer(new RecordSerialization<>(topic, sink))
+                .setRecordSerializer(new RecordSerialization<>(topic, sink, packing))
                 .setDeliveryGuarantee(guarantee)
                 .setTransactionalIdPrefix(clientName() + "-" + topic)
                 .build();

@@ -1,5 +1,7 @@
 package io.foreshard.flink.topics;
 
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.io.Serializable;
 import org.apache.avro.specific.SpecificRecord;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a job writes to one topic. Immutable.
  *
- * @param keying the Kafka key of a record, see {@link io.foreshard.schemas.codec.RecordKeys}
+ * @param keying the Kafka key of a record, see {@link RecordKeys}
  */
 public record RecordSink<T extends SpecificRecord>(Class<T> type, Topic topic, Keying<T> keying) {
 
@@ -17,5 +19,17 @@ public record RecordSink<T extends SpecificRecord>(Class<T> type, Topic topic, K
     public interface Keying<T> extends Serializable {
 
         byte @Nullable [] of(T record);
+    }
+
+    /** Turns an element of a stream into the record and the headers that are sent for it. */
+    @FunctionalInterface
+    public interface Packing<E, T> extends Serializable {
+        Outgoing<T> pack(E element);
+    }
+
+    /** Returns a sink whose keys are the records' customers. */
+    public static <T extends SpecificRecord> RecordSink<T> byCustomer(
+            Class<T> type, Topic topic, JobWiring.CustomerOf<T> customer) {
+        return new RecordSink<>(type, topic, record -> RecordKeys.ofCustomer(customer.apply(record)));
     }
 }
