@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
 import io.foreshard.core.mobility.Assessment;
@@ -11,7 +12,6 @@ import io.foreshard.core.mobility.ItemAnalyzer;
 import io.foreshard.core.mobility.ItemState;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.core.mobility.ScoreTrigger;
-import io.foreshard.flink.analyzer.AnalyzerSettings;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.codec.Topic;
 import java.util.HashMap;

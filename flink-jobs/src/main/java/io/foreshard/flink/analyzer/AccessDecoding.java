@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.flink.topics.RecordDecoding;

@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -38,7 +39,7 @@ public final class AnalyzerGraph {
 
     /** Builds the job. */
     public static void connect(JobWiring wiring) {
-        AnalyzerSettings settings = AnalyzerSettings.of(wiring.configuration());
+        AnalyzerSettings settings = settings(wiring.configuration());
         SingleOutputStreamOperator<Received<ShardMapChange>> map = wiring.read(
                 RecordSource.of(ShardMapChange.class, Topic.SHARD_MAP).checkedBy(new MapCheck()));
         SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters =
@@ -110,7 +111,7 @@ public final class AnalyzerGraph {
 
     private static RecordSource<AccessEvent> accessLogs(ForeshardConfiguration configuration, JobSecrets secrets) {
         Secret registry = configuration.kafka().schemaRegistryOrNull();
-        AnalyzerSettings settings = AnalyzerSettings.of(configuration);
+        AnalyzerSettings settings = settings(configuration);
         AccessLogConfiguration mapping = mapping(configuration);
         return RecordSource.of(AccessEvent.class, Topic.ACCESS_LOGS)
                 .alongWith(mapping.allTopics())
@@ -123,6 +124,14 @@ public final class AnalyzerGraph {
                         "the history, which analyzer.historyWindows limits to "
                                 + settings.options().historyWindows() + " windows of "
                                 + DurationText.format(settings.analyzer().window()));
+    }
+
+    private static AnalyzerSettings settings(ForeshardConfiguration configuration) {
+        if (configuration.analyzer().readWeight() + configuration.analyzer().writeWeight() <= 0) {
+            throw new JobRefusedException(
+                    "analyzer.readWeight and analyzer.writeWeight are both 0; expected one of them above");
+        }
+        return AnalyzerSettings.of(configuration);
     }
 
     private static AccessLogConfiguration mapping(ForeshardConfiguration configuration) {

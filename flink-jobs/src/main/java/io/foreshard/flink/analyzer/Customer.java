@@ -1,9 +1,10 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.Due;
+import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
-import io.foreshard.flink.analyzer.CustomerAgenda.Due;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;

@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.Due;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import java.io.IOException;
@@ -22,34 +23,6 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
     static final ValueType<CustomerAgenda> TYPE = ValueType.of(CustomerAgenda.class, new Codec());
 
     /**
-     * When an item is looked at next. Immutable.
-     *
-     * @param millis a window's end, or when the item is forgotten
-     * @param lastAccessMillis event time
-     * @param forgetAtMillis the end of the window at which an item that expires or was deleted is forgotten, or {@link #NO_END}
-     */
-    record Due(long millis, long lastAccessMillis, long forgetAtMillis) {
-
-        static final long NO_END = Long.MAX_VALUE;
-
-        Due {
-            millis = Math.min(millis, forgetAtMillis);
-        }
-
-        Due(long millis, long lastAccessMillis) {
-            this(millis, lastAccessMillis, NO_END);
-        }
-
-        Due forgottenAt(long otherMillis) {
-            return new Due(millis, lastAccessMillis, otherMillis);
-        }
-
-        Due at(long otherMillis) {
-            return new Due(otherMillis, lastAccessMillis, forgetAtMillis);
-        }
-    }
-
-    /**
      * The timer's time is stored as its complement: release 0.1 stored it as it is, but its timers lie where a function cannot read them, so a
      * customer of that release has none.
      */
@@ -66,7 +39,7 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
         @Override
         public void write(CustomerAgenda agenda, DataOutputView out) throws IOException {
             out.writeLong(~agenda.timerMillis);
-            boolean expiring = agenda.items.values().stream().anyMatch(due -> due.forgetAtMillis != Due.NO_END);
+            boolean expiring = agenda.items.values().stream().anyMatch(due -> due.forgetAtMillis() != Due.NO_END);
             out.writeByte(
                     (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | (expiring ? EXPIRING : 0));
             if (agenda.delayMillis > 0) {
@@ -75,10 +48,10 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
             out.writeInt(agenda.items.size());
             for (Map.Entry<String, Due> entry : agenda.items.entrySet()) {
                 out.writeUTF(entry.getKey());
-                out.writeLong(entry.getValue().millis);
-                out.writeLong(entry.getValue().lastAccessMillis);
+                out.writeLong(entry.getValue().millis());
+                out.writeLong(entry.getValue().lastAccessMillis());
                 if (expiring) {
-                    out.writeLong(entry.getValue().forgetAtMillis);
+                    out.writeLong(entry.getValue().forgetAtMillis());
                 }
             }
         }

@@ -2,9 +2,14 @@ package io.foreshard.flink.analyzer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.foreshard.analysis.AccessSegment;
+import io.foreshard.analysis.Due;
+import io.foreshard.analysis.ItemContext;
+import io.foreshard.analysis.ItemEvaluation;
+import io.foreshard.analysis.Moment;
+import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
-import io.foreshard.flink.analyzer.CustomerAgenda.Due;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MapScope;
@@ -60,8 +65,7 @@ record CustomerVisit(
     }
 
     private long forgetAt(Signal.Accesses latest, TrackedItem item) {
-        return evaluation
-                .lifetimes()
+        return Lifetimes.of(evaluation.settings())
                 .forgetAtMillis(latest, item.state.accesses() + item.pending().size());
     }
 

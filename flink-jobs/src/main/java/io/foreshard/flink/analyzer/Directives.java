@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.LiveParameters;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.wire.RecordType;

@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;

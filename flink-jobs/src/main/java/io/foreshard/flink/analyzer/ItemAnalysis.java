@@ -1,5 +1,9 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AccessSegment;
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.analysis.ItemEvaluation;
+import io.foreshard.analysis.Moment;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.Erasures;
 import io.foreshard.flink.queries.Queries;

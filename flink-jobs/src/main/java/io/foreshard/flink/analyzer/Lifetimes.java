@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.analysis.Due;
 import io.foreshard.core.TimeScale;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.codec.TimeToLiveHeader;
@@ -16,6 +18,11 @@ record Lifetimes(TimeScale timeScale, WindowSize windows, Duration stateTimeToLi
     /** Locks and rate windows last for seconds or a minute, and sessions for much longer. This is clock time. */
     private static final long MAX_SHORT_LIFE_MILLIS = 60_000;
 
+    static Lifetimes of(AnalyzerSettings settings) {
+        return new Lifetimes(
+                settings.timeScale(), settings.windowSize(), settings.analyzer().stateTimeToLive());
+    }
+
     /** Returns whether these accesses leave their item absent, deleted or about to expire. They are no demand then. */
     static boolean isDead(Signal.Accesses accesses) {
         return accesses.timeToLiveMillis() <= MAX_SHORT_LIFE_MILLIS;
@@ -29,7 +36,7 @@ record Lifetimes(TimeScale timeScale, WindowSize windows, Duration stateTimeToLi
      */
     long forgetAtMillis(Signal.Accesses latest, long accessCount) {
         if (latest.timeToLiveMillis() == TimeToLiveHeader.UNLIMITED) {
-            return CustomerAgenda.Due.NO_END;
+            return Due.NO_END;
         }
         Duration life = timeScale.toEventDuration(Duration.ofMillis(latest.timeToLiveMillis()));
         long remembered = Math.min(accessCount, stateTimeToLive.toMillis() / windows.millis());

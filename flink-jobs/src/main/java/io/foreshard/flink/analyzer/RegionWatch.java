@@ -1,15 +1,14 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.analysis.AnomalyGrouping;
+import io.foreshard.analysis.Moment;
 import io.foreshard.core.Region;
-import io.foreshard.core.anomaly.AnomalyKind;
-import io.foreshard.core.anomaly.RegionAlarms;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.RegionAlarm;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
@@ -34,11 +33,8 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
     static final OutputTag<RegionAlarm> ALARMS =
             new OutputTag<>("region-alarms", RecordType.ofRecord(RegionAlarm.class));
 
-    /** Per region and kind. */
-    private static final double FALSE_ALARMS_PER_DAY = 0.01;
-
     private final AnalyzerSettings settings;
-    private final Map<Region, RegionAlarms> regions = new TreeMap<>();
+    private transient AnomalyGrouping grouping;
     private transient ListState<RegionSnapshot> stored;
     private transient Counter alarms;
 
@@ -56,16 +52,16 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
     public void initializeState(FunctionInitializationContext context) throws Exception {
         stored = context.getOperatorStateStore()
                 .getListState(new ListStateDescriptor<>("region-alarms", RegionSnapshot.TYPE));
+        grouping = new AnomalyGrouping(settings);
         for (RegionSnapshot snapshot : stored.get()) {
-            Region region = new Region(snapshot.region());
-            regions.put(region, RegionAlarms.fromBytes(region, options(), snapshot.bytes()));
+            grouping.restore(new Region(snapshot.region()), snapshot.bytes());
         }
     }
 
     @Override
     public void snapshotState(FunctionSnapshotContext context) throws Exception {
         List<RegionSnapshot> snapshots = new ArrayList<>();
-        regions.forEach((region, kept) -> snapshots.add(new RegionSnapshot(region.name(), 0, kept.toBytes())));
+        grouping.snapshot((region, bytes) -> snapshots.add(new RegionSnapshot(region.name(), 0, bytes)));
         stored.update(snapshots);
     }
 
@@ -76,43 +72,17 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
 
     @Override
     public void processElement1(AccessAnomaly anomaly, Context context, Collector<AccessAnomaly> out) {
-        AnomalyKind kind = AnomalyKind.valueOf(anomaly.getKind().name());
-        RegionAlarms region = of(new Region(anomaly.getRegion()), anomaly.getTimestamp());
-        region.onAlarm(kind, anomaly.getTimestamp()).ifPresent(alarm -> publish(alarm, context));
-        out.collect(region.partOf(kind)
-                .map(alarm ->
-                        AccessAnomaly.newBuilder(anomaly).setPartOf(alarm.id()).build())
-                .orElse(anomaly));
+        out.collect(grouping.add(anomaly, alarm -> publish(alarm, context)));
     }
 
     @Override
     public void processElement2(Directive tick, Context context, Collector<AccessAnomaly> out) {
-        long time = context.timerService().currentWatermark();
-        if (time == Long.MIN_VALUE || time == Long.MAX_VALUE) {
-            return;
-        }
         long now = settings.timeScale().toEventMillis(context.timerService().currentProcessingTime());
-        boolean lags = now - time > settings.analyzer().catchUpBound().toMillis();
-        for (Region region : settings.topology().regions()) {
-            RegionAlarms followed = of(region, time);
-            if (lags) {
-                followed.skipTo(time); // no anomalies of a backlog are published, so their absence means nothing
-            } else {
-                followed.advance(time).forEach(alarm -> publish(alarm, context));
-            }
-        }
+        grouping.advance(new Moment(context.timerService().currentWatermark(), now), alarm -> publish(alarm, context));
     }
 
-    private RegionAlarms of(Region region, long beginMillis) {
-        return regions.computeIfAbsent(region, unseen -> new RegionAlarms(region, options(), beginMillis));
-    }
-
-    private RegionAlarms.Options options() {
-        return new RegionAlarms.Options(settings.windowSize().millis(), FALSE_ALARMS_PER_DAY);
-    }
-
-    private void publish(io.foreshard.core.anomaly.RegionAlarm alarm, Context context) {
+    private void publish(RegionAlarm alarm, Context context) {
         alarms.inc();
-        context.output(ALARMS, AnalyzerRecords.regionAlarm(alarm));
+        context.output(ALARMS, alarm);
     }
 }

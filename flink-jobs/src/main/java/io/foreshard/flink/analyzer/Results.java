@@ -1,13 +1,15 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.ItemResults;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
+import org.apache.flink.metrics.Counter;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 
 /** Sends what was found out, and counts it. */
-record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetrics metrics) {
+record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetrics metrics) implements ItemResults {
 
     /** Of Flink's contexts, which have no common type. */
     @FunctionalInterface
@@ -16,18 +18,36 @@ record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetr
         <T> void output(OutputTag<T> tag, T value);
     }
 
-    void run(AccessRun run) {
+    @Override
+    public void run(AccessRun run) {
         metrics.runs.inc();
         others.output(ItemAnalysis.RUNS, run);
     }
 
-    void anomaly(AccessAnomaly anomaly) {
+    @Override
+    public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
         metrics.anomalies.inc();
         others.output(ItemAnalysis.ANOMALIES, anomaly);
     }
 
-    void score(MobilityScore score) {
+    @Override
+    public void score(MobilityScore score) {
         metrics.scores.inc();
         scores.collect(score);
+    }
+
+    @Override
+    public void windowsClosed(long count) {
+        metrics.windowsClosed.inc(count);
+    }
+
+    @Override
+    public void omitted(Omission reason) {
+        Counter counter = switch (reason) {
+            case OLDER_THAN_HISTORY -> metrics.olderThanHistory;
+            case CATCHING_UP -> metrics.suppressed;
+            case UNKNOWN_HOME -> metrics.unknownHomes;
+        };
+        counter.inc();
     }
 }

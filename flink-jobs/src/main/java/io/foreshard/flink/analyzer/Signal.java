@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.TimeToLiveHeader;

@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.analysis.Moment;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.TrackedItem;
 import io.foreshard.flink.wire.ChangingStateSerializer;
 import java.io.IOException;
 import org.apache.flink.api.common.typeutils.SimpleTypeSerializerSnapshot;

@@ -4,6 +4,7 @@ import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.flink.wire.Origin;

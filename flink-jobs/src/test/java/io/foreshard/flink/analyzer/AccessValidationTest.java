@@ -3,6 +3,7 @@ package io.foreshard.flink.analyzer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;

@@ -1,5 +1,7 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.analysis.AccessSegment;
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.Origin;

@@ -7,6 +7,7 @@ import static io.foreshard.flink.analyzer.AnalysisHarness.START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.LiveParameters;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.schemas.AnalyzerParameters;

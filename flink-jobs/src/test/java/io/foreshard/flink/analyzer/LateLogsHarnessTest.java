@@ -8,6 +8,7 @@ import static io.foreshard.flink.analyzer.AnalysisHarness.START;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;

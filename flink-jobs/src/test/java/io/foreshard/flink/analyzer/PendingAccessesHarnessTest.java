@@ -7,6 +7,7 @@ import static io.foreshard.flink.analyzer.AnalysisHarness.HOUR;
 import static io.foreshard.flink.analyzer.AnalysisHarness.START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;

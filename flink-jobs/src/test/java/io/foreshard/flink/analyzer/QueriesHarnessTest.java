@@ -7,6 +7,7 @@ import static io.foreshard.schemas.QueryKind.EXPLAIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ItemDemand;

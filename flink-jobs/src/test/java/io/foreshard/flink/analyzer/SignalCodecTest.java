@@ -4,6 +4,7 @@ import static io.foreshard.flink.TestConfiguration.AMERICA;
 import static io.foreshard.flink.TestConfiguration.EUROPE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.core.mobility.AnswerCounts;
 import java.util.List;
 import org.apache.flink.core.memory.DataInputDeserializer;

@@ -5,6 +5,7 @@ import static io.foreshard.flink.analyzer.AnalysisHarness.HOUR;
 import static io.foreshard.flink.analyzer.AnalysisHarness.START;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.analysis.AccessSegment;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ScoreTrigger;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 import io.foreshard.core.mobility.AnswerCounts;
 import java.io.DataInput;
@@ -14,7 +14,7 @@ import java.io.IOException;
  * @param offset of the first one in it
  * @param answers how they were answered, as far as the log says
  */
-record AccessSegment(
+public record AccessSegment(
         String region,
         long firstMillis,
         long lastMillis,
@@ -28,31 +28,32 @@ record AccessSegment(
      * @param timed how many accesses reported the latency of a request to the home
      * @param latencyMicros the sum of those latencies
      */
-    record Answers(int timed, long latencyMicros, AnswerCounts counts) {
-        static final Answers UNKNOWN = new Answers(0, 0, AnswerCounts.UNKNOWN);
+    public record Answers(int timed, long latencyMicros, AnswerCounts counts) {
+        public static final Answers UNKNOWN = new Answers(0, 0, AnswerCounts.UNKNOWN);
 
         /** Returns whether a home in their own region has answered any of them. */
-        boolean byLocalHome() {
+        public boolean byLocalHome() {
             return counts.near() > 0;
         }
     }
 
     /** Accesses of which the log does not say how they were answered. */
-    AccessSegment(String region, long firstMillis, long lastMillis, int reads, int writes, int partition, long offset) {
+    public AccessSegment(
+            String region, long firstMillis, long lastMillis, int reads, int writes, int partition, long offset) {
         this(region, firstMillis, lastMillis, reads, writes, partition, offset, Answers.UNKNOWN);
     }
 
-    AccessSegment with(Answers known) {
+    public AccessSegment with(Answers known) {
         return new AccessSegment(region, firstMillis, lastMillis, reads, writes, partition, offset, known);
     }
 
     /** {@code partition/offset} of the first access: part of the ids of what it causes. */
-    String place() {
+    public String place() {
         return partition + "/" + offset;
     }
 
     /** Leaves out the region if it is that of the segment before. The answers are not written. */
-    void writeAfter(String regionBefore, DataOutput out) throws IOException {
+    public void writeAfter(String regionBefore, DataOutput out) throws IOException {
         out.writeUTF(region.equals(regionBefore) ? "" : region);
         out.writeLong(firstMillis);
         out.writeLong(lastMillis);
@@ -63,7 +64,7 @@ record AccessSegment(
     }
 
     /** Segments that wait for event time share the name: that is two objects less for each. */
-    static AccessSegment readAfter(String regionBefore, DataInput in) throws IOException {
+    public static AccessSegment readAfter(String regionBefore, DataInput in) throws IOException {
         String region = in.readUTF();
         return new AccessSegment(
                 region.isEmpty() ? regionBefore : region,

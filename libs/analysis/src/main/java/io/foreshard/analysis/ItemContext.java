@@ -1,17 +1,13 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.mobility.ItemState;
 
 /** An item while it is looked at. */
-record ItemContext(ItemId id, TrackedItem tracked, Home home, Moment moment, Results results) {
+public record ItemContext(ItemId id, TrackedItem tracked, Home home, Moment moment, ItemResults results) {
 
     ItemState state() {
         return tracked.state;
-    }
-
-    AnalyzerMetrics metrics() {
-        return results.metrics();
     }
 }

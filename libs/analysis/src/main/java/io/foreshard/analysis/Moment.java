@@ -1,4 +1,4 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 /**
  * What time it is for an operator. Immutable.
@@ -6,14 +6,14 @@ package io.foreshard.flink.analyzer;
  * @param watermark event time up to which everything came, ms; {@code Long.MIN_VALUE} before it is known
  * @param now event time by the clock, ms
  */
-record Moment(long watermark, long now) {
+public record Moment(long watermark, long now) {
 
-    boolean watermarkKnown() {
+    public boolean watermarkKnown() {
         return watermark != Long.MIN_VALUE;
     }
 
     /** The input ended for good, and so did all windows. */
-    boolean endOfTime() {
+    public boolean endOfTime() {
         return watermark == Long.MAX_VALUE;
     }
 }

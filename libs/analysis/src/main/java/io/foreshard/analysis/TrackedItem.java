@@ -1,5 +1,8 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
+import static java.util.Objects.requireNonNull;
+
+import io.foreshard.core.Region;
 import io.foreshard.core.mobility.AnswerCounts;
 import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.ItemState;
@@ -17,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * All that is kept of one item: the core's state, the score that was published last, and accesses of a backlog that wait for the ends of their
  * windows. Changed in place.
  */
-final class TrackedItem {
+public final class TrackedItem {
 
-    private static final int VERSION = 3;
+    private static final int VERSION = 4;
+
+    /** Of release 0.4. It is still written for items whose home the shard map names. */
+    private static final int WITHOUT_FIRST_USE = 3;
 
     /** Of the releases 0.2 and 0.3. */
     private static final int WITHOUT_ANSWERS = 2;
@@ -29,7 +35,7 @@ final class TrackedItem {
 
     private static final int USUAL_BYTES = 256;
 
-    final ItemState state;
+    public final ItemState state;
 
     /** Null before the first score. */
     @Nullable
@@ -39,7 +45,12 @@ final class TrackedItem {
 
     private List<AccessSegment> pending = new ArrayList<>(0);
 
-    TrackedItem() {
+    /** Null unless {@link FirstUseHomes} has asked for it. */
+    private @Nullable FirstUse firstUse;
+
+    private record FirstUse(Region region, long millis) {}
+
+    public TrackedItem() {
         this(new ItemState(), null);
     }
 
@@ -48,12 +59,28 @@ final class TrackedItem {
         this.published = published;
     }
 
-    List<AccessSegment> pending() {
+    public List<AccessSegment> pending() {
         return pending;
     }
 
+    /** Returns the region of the earliest access. An item that was counted under a shard map knows only its latest run, which then stands in. */
+    Region rememberFirstUse() {
+        FirstUse first = firstUse != null
+                ? firstUse
+                : state.currentRun()
+                        .map(run -> new FirstUse(run.region(), run.startMillis()))
+                        .orElse(null);
+        for (AccessSegment segment : pending) {
+            if (first == null || segment.firstMillis() < first.millis()) {
+                first = new FirstUse(new Region(segment.region()), segment.firstMillis());
+            }
+        }
+        firstUse = requireNonNull(first, "an item without accesses has no first use");
+        return firstUse.region();
+    }
+
     /** Removes the pending accesses before an event time and returns them in the order in which they came. */
-    List<AccessSegment> takePending(long beforeMillis) {
+    public List<AccessSegment> takePending(long beforeMillis) {
         List<AccessSegment> taken = pending;
         if (taken.isEmpty()) {
             return taken;
@@ -70,10 +97,14 @@ final class TrackedItem {
         return taken;
     }
 
-    byte[] toBytes() throws IOException {
+    public byte[] toBytes() throws IOException {
         ByteArrayOutputStream bytes = new UnlockedStreams.Output(USUAL_BYTES);
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeByte(VERSION);
+        out.writeByte(firstUse == null ? WITHOUT_FIRST_USE : VERSION);
+        if (firstUse != null) {
+            out.writeUTF(firstUse.region().name());
+            out.writeLong(firstUse.millis());
+        }
         LastScore last = published;
         out.writeBoolean(last != null);
         if (last != null) {
@@ -90,13 +121,14 @@ final class TrackedItem {
     }
 
     /** @throws IOException if the bytes are those of a later version */
-    static TrackedItem fromBytes(byte[] bytes) throws IOException {
+    public static TrackedItem fromBytes(byte[] bytes) throws IOException {
         DataInputStream in = new DataInputStream(new UnlockedStreams.Input(bytes));
         int version = in.readByte();
         if (version < WITHOUT_PENDING || version > VERSION) {
             throw new IOException("tracked item of version " + version + ": expected at most " + VERSION
                     + "; resume with the release that wrote the savepoint, or a later one");
         }
+        FirstUse firstUse = version > WITHOUT_FIRST_USE ? new FirstUse(new Region(in.readUTF()), in.readLong()) : null;
         LastScore published = in.readBoolean() ? LastScore.read(in) : null;
         int segments = version > WITHOUT_PENDING ? in.readInt() : 0;
         List<AccessSegment> pending = new ArrayList<>(segments);
@@ -111,6 +143,7 @@ final class TrackedItem {
         TrackedItem item = new TrackedItem(ItemState.fromBytes(in.readNBytes(in.available())), published);
         item.pending = pending;
         item.answers = answers;
+        item.firstUse = firstUse;
         return item;
     }
 }

@@ -1,4 +1,4 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 import io.foreshard.configuration.AnalyzerConfiguration;
 import io.foreshard.configuration.AnalyzerModel;
@@ -9,7 +9,6 @@ import io.foreshard.core.TimeScale;
 import io.foreshard.core.Topology;
 import io.foreshard.core.mobility.AnalyzerOptions;
 import io.foreshard.core.window.WindowSize;
-import io.foreshard.flink.submission.JobRefusedException;
 import java.io.Serializable;
 import java.time.Duration;
 
@@ -31,12 +30,8 @@ public record AnalyzerSettings(
     /** Clock time. */
     private static final Duration MIN_BACKLOG = Duration.ofSeconds(30);
 
-    /** @throws JobRefusedException if the options do not fit together */
+    /** @throws IllegalArgumentException if the options do not fit together */
     public static AnalyzerSettings of(ForeshardConfiguration configuration) {
-        if (configuration.analyzer().readWeight() + configuration.analyzer().writeWeight() <= 0) {
-            throw new JobRefusedException(
-                    "analyzer.readWeight and analyzer.writeWeight are both 0; expected one of them above");
-        }
         return new AnalyzerSettings(
                 configuration.analyzer(),
                 LiveParameters.of(configuration),
@@ -46,7 +41,7 @@ public record AnalyzerSettings(
     }
 
     /** The same job with what operators published. */
-    AnalyzerSettings with(LiveParameters given) {
+    public AnalyzerSettings with(LiveParameters given) {
         return new AnalyzerSettings(analyzer, given, timeScale, ruleUntilKnown, moveCostRoundTrips);
     }
 
@@ -59,7 +54,7 @@ public record AnalyzerSettings(
         return AnalyzerModel.options(analyzer, parameters, moveCostRoundTrips);
     }
 
-    WindowSize windowSize() {
+    public WindowSize windowSize() {
         return new WindowSize(analyzer.window().toMillis());
     }
 
@@ -67,14 +62,14 @@ public record AnalyzerSettings(
      * Whether something is so old by the clock that no reader waits for it: it is counted in the order of time. Older than a window, and in a
      * compressed replay, whose windows pass in no time, than half a minute.
      */
-    boolean isBacklog(long eventTimeMillis, long nowMillis) {
+    public boolean isBacklog(long eventTimeMillis, long nowMillis) {
         long window = analyzer.window().toMillis() + analyzer.lateness().toMillis();
         return nowMillis - eventTimeMillis
                 > Math.max(window, timeScale.toEventDuration(MIN_BACKLOG).toMillis());
     }
 
     /** Returns for how long after its end a window takes late accesses. The history also holds the windows that are open, which reach as far as accesses may. */
-    Duration correctableFor() {
+    public Duration correctableFor() {
         Duration open = analyzer.lateness()
                 .plus(futureTolerance())
                 .plus(analyzer.window().multipliedBy(2));
@@ -84,7 +79,7 @@ public record AnalyzerSettings(
     }
 
     /** Returns the clock time after which an access is too late in any case. In silence, event time trails the clock by the bound of catching up. */
-    Duration takesAccessesFor() {
+    public Duration takesAccessesFor() {
         return timeScale.toClockDuration(
                 analyzer.window().multipliedBy(options().historyWindows()).plus(analyzer.catchUpBound()));
     }
@@ -95,12 +90,12 @@ public record AnalyzerSettings(
     }
 
     /** Returns the event time by which an access may lie ahead of the clock and keep its time, since two hosts never agree to the millisecond. */
-    Duration clockTolerance() {
+    public Duration clockTolerance() {
         return timeScale.toEventDuration(Duration.ofSeconds(1));
     }
 
     /** Returns the event time by which an access may lie ahead of the clock and still count. */
-    Duration futureTolerance() {
+    public Duration futureTolerance() {
         return analyzer.lateness().compareTo(clockTolerance()) > 0 ? analyzer.lateness() : clockTolerance();
     }
 }

@@ -1,4 +1,4 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The core's results as records of the wire contract. An id is made of the item, the trigger and the cause, the place of an
  * access or the end of a window: computed again after a failure, it is the same.
  */
-final class AnalyzerRecords {
+public final class AnalyzerRecords {
 
     private static final int OBSERVED_WINDOWS = 48;
 
@@ -66,7 +66,7 @@ final class AnalyzerRecords {
     }
 
     /** @param cause place of the access, or {@link #windowCause} */
-    static MobilityScore score(ItemId item, Assessment assessment, String cause) {
+    public static MobilityScore score(ItemId item, Assessment assessment, String cause) {
         return new MobilityScore( // in the order of the schema; a builder would take longer than the forecast
                 id(item, assessment.trigger().name(), cause),
                 item.customerId(),
@@ -198,7 +198,7 @@ final class AnalyzerRecords {
     }
 
     /** The cause of what a window's end brought about. */
-    static String windowCause(long windowEndMillis) {
+    public static String windowCause(long windowEndMillis) {
         return "w" + windowEndMillis;
     }
 

@@ -1,4 +1,4 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
 import io.foreshard.core.mobility.Accesses;
 import io.foreshard.core.mobility.AnswerCounts;

@@ -1,5 +1,6 @@
-package io.foreshard.flink.analyzer;
+package io.foreshard.analysis;
 
+import io.foreshard.analysis.ItemResults.Omission;
 import io.foreshard.core.Home;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
@@ -16,7 +17,6 @@ import io.foreshard.core.mobility.PopulationProfiles;
 import io.foreshard.core.mobility.RunChange;
 import io.foreshard.core.mobility.ScoreTrigger;
 import io.foreshard.core.window.WindowSize;
-import io.foreshard.flink.analyzer.CustomerAgenda.Due;
 import io.foreshard.schemas.ItemDemand;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * When an item is looked at, what is published about it, and when to look again. Holds no item's state. Not thread-safe, because of the
  * profiles.
  */
-final class ItemEvaluation {
+public final class ItemEvaluation {
 
     /** So exactly it is known when an item was accessed last. */
     private static final int ACCESS_TIMES_PER_WINDOW = 16;
@@ -48,9 +48,8 @@ final class ItemEvaluation {
     private final long timeToLiveMillis;
     private final long refreshMillis;
     private final double demandFloor;
-    private final Lifetimes lifetimes;
 
-    ItemEvaluation(AnalyzerSettings settings, PopulationProfiles profiles) {
+    public ItemEvaluation(AnalyzerSettings settings, PopulationProfiles profiles) {
         this.settings = settings;
         this.analyzer =
                 new ItemAnalyzer(settings.options(), settings.parameters().timeZones());
@@ -63,23 +62,21 @@ final class ItemEvaluation {
         this.timeToLiveMillis = settings.analyzer().stateTimeToLive().toMillis();
         this.refreshMillis = settings.refreshWindows() * windows.millis();
         this.demandFloor = settings.parameters().demandFloor();
-        this.lifetimes =
-                new Lifetimes(settings.timeScale(), windows, settings.analyzer().stateTimeToLive());
     }
 
-    Lifetimes lifetimes() {
-        return lifetimes;
+    public AnalyzerSettings settings() {
+        return settings;
     }
 
     /** Publishes that an item which has expired or was deleted is forgotten, so that the planner forgets it too. */
-    void onEnd(ItemContext item, long windowEndMillis) {
+    public void onEnd(ItemContext item, long windowEndMillis) {
         topology.regionOf(item.home().partition())
                 .ifPresent(region -> item.results()
                         .score(AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, windows)));
     }
 
     /** Counts accesses in the order in which they came, and publishes what they showed. */
-    void onAccesses(ItemContext item, List<AccessSegment> segments) {
+    public void onAccesses(ItemContext item, List<AccessSegment> segments) {
         closePassedWindows(item);
         RunMilestones runs = new RunMilestones(item);
         boolean afterOld = false;
@@ -109,7 +106,7 @@ final class ItemEvaluation {
      * Recent ones among them are judged after those windows, whose ends follow immediately. If event time has reached the present, the next end is far
      * away, so recent accesses do not wait behind late ones.
      */
-    boolean isBacklog(List<AccessSegment> segments, Moment moment) {
+    public boolean isBacklog(List<AccessSegment> segments, Moment moment) {
         if (!isOld(segments.get(0), moment)) {
             return false;
         }
@@ -118,7 +115,7 @@ final class ItemEvaluation {
     }
 
     /** Whether an item was stored when the configured window was shorter: by the numbers of its windows, all accesses from now on are too old to count. */
-    boolean hasShorterWindows(TrackedItem item, Moment moment) {
+    public boolean hasShorterWindows(TrackedItem item, Moment moment) {
         long present = windows.indexOf(moment.now());
         return item.state.firstOpenWindow().orElse(present)
                 > present + settings.analyzer().historyWindows();
@@ -130,7 +127,7 @@ final class ItemEvaluation {
      *
      * @param before null if the item is new
      */
-    Due dueAfter(List<AccessSegment> segments, @Nullable Due before, Moment moment) {
+    public Due dueAfter(List<AccessSegment> segments, @Nullable Due before, Moment moment) {
         long earliest = Long.MAX_VALUE;
         long latest = before == null ? Long.MIN_VALUE : before.lastAccessMillis();
         for (AccessSegment segment : segments) {
@@ -162,7 +159,7 @@ final class ItemEvaluation {
         Accesses accesses = new Accesses(region, first, segment.lastMillis(), segment.reads(), segment.writes());
         AccessFacts facts = analyzer.onAccesses(item.state(), accesses, profiles.of(region));
         if (facts.tooLate()) {
-            item.metrics().olderThanHistory.inc();
+            item.results().omitted(Omission.OLDER_THAN_HISTORY);
             return;
         }
         Optional<Region> home = topology.regionOf(item.home().partition());
@@ -211,14 +208,12 @@ final class ItemEvaluation {
     private void publish(ItemContext item, AccessFacts facts, AccessSegment segment) {
         long time = segment.lastMillis();
         if (lags(time, item.moment())) {
-            item.metrics().suppressed.inc();
+            item.results().omitted(Omission.CATCHING_UP);
             return;
         }
-        for (Anomaly anomaly : facts.anomalies()) {
-            item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, causeOf(item.state(), anomaly)));
-        }
+        facts.anomalies().forEach(anomaly -> report(item, anomaly, causeOf(item.state(), anomaly)));
         if (!knows(item.home())) {
-            item.metrics().unknownHomes.inc();
+            item.results().omitted(Omission.UNKNOWN_HOME);
             return;
         }
         String cause = facts.newItem()
@@ -226,6 +221,13 @@ final class ItemEvaluation {
                 : scoreCauseOf(item.state(), facts.anomalies().get(0));
         ScoreTrigger trigger = facts.newItem() ? ScoreTrigger.NEW : ScoreTrigger.ANOMALY;
         score(item, outlook(item, time), trigger, cause, windows.startOf(windows.indexOf(time)));
+    }
+
+    private void report(ItemContext item, Anomaly anomaly, String cause) {
+        item.results()
+                .anomaly(
+                        AnalyzerRecords.anomaly(item.id(), anomaly, cause),
+                        anomaly.windowEndMillis() - windows.millis());
     }
 
     private Outlook outlook(ItemContext item, long eventTimeMillis) {
@@ -250,24 +252,24 @@ final class ItemEvaluation {
     }
 
     /** Of the window in which event time is, or the clock before event time is known. */
-    long endOfOpenWindow(Moment moment) {
+    public long endOfOpenWindow(Moment moment) {
         return windows.endOf(windows.indexOf(moment.watermarkKnown() ? moment.watermark() + 1 : moment.now()));
     }
 
     /** Up to where windows are closed when one ends: a backlog's, as far as event time has come, together. */
-    long closedUpTo(long windowEndMillis, Moment moment) {
+    public long closedUpTo(long windowEndMillis, Moment moment) {
         return settings.isBacklog(windowEndMillis, moment.now())
                 ? Math.max(windowEndMillis, windows.startOf(windows.indexOf(moment.watermark() + 1)))
                 : windowEndMillis;
     }
 
     /** Whether the item was not accessed for so long that it is to be forgotten. */
-    boolean expired(Due due, long windowEndMillis) {
+    public boolean expired(Due due, long windowEndMillis) {
         return windowEndMillis - due.lastAccessMillis() >= timeToLiveMillis;
     }
 
     /** Closes the windows before {@code windowEndMillis}, publishes the score if it is news, and returns when the item is due. */
-    Due onWindowEnd(ItemContext item, Due due, long windowEndMillis) {
+    public Due onWindowEnd(ItemContext item, Due due, long windowEndMillis) {
         // Accesses behind the window that is open then have to wait.
         List<AccessSegment> pending = item.tracked().takePending(windowEndMillis + windows.millis());
         List<Anomaly> anomalies = new ArrayList<>(countInOrder(item, pending));
@@ -277,11 +279,11 @@ final class ItemEvaluation {
         released.publish();
         Moment moment = item.moment();
         if (lags(windowEndMillis, moment)) {
-            item.metrics().suppressed.inc();
+            item.results().omitted(Omission.CATCHING_UP);
             return due.at(Math.max(windowEndMillis + windows.millis(), firstPublished(moment)));
         }
         if (!knows(item.home())) {
-            item.metrics().unknownHomes.inc();
+            item.results().omitted(Omission.UNKNOWN_HOME);
             return due.at(windowEndMillis + refreshMillis);
         }
         long time = windowEndMillis + latenessMillis;
@@ -294,7 +296,7 @@ final class ItemEvaluation {
     }
 
     /** Publishes the score for a new home immediately, if one was published for another or has waited for this one. */
-    void onHomeChange(ItemContext item) {
+    public void onHomeChange(ItemContext item) {
         LastScore last = item.tracked().published;
         if (last == null) {
             scoreIfWithheld(item);
@@ -310,9 +312,9 @@ final class ItemEvaluation {
             time = Math.max(time, moment.watermark() + 1 + latenessMillis);
         }
         if (!knows(item.home())) {
-            item.metrics().unknownHomes.inc();
+            item.results().omitted(Omission.UNKNOWN_HOME);
         } else if (lags(time, moment)) {
-            item.metrics().suppressed.inc();
+            item.results().omitted(Omission.CATCHING_UP);
         } else {
             String cause = AnalyzerRecords.homeCause(item.home());
             score(item, outlook(item, time), ScoreTrigger.SCHEDULED, cause, last.windowEndMillis());
@@ -320,7 +322,7 @@ final class ItemEvaluation {
     }
 
     /** Returns what was counted and what is expected as of now, and publishes nothing. */
-    ItemDemand describe(ItemContext item) {
+    public ItemDemand describe(ItemContext item) {
         long now = item.moment().now();
         Assessment assessment = item.state().accesses() > 0 && knows(item.home())
                 ? analyzer.assess(item.state(), outlook(item, now), topology, ScoreTrigger.SCHEDULED)
@@ -366,16 +368,14 @@ final class ItemEvaluation {
             return List.of();
         }
         List<Anomaly> anomalies = analyzer.closeWindows(item.state(), upTo, profiles);
-        item.metrics().windowsClosed.inc(item.state().firstOpenWindow().orElse(upTo) - open);
+        item.results().windowsClosed(item.state().firstOpenWindow().orElse(upTo) - open);
         if (anomalies.isEmpty()) {
             return anomalies;
         }
         List<Anomaly> recent = anomalies.stream()
                 .filter(anomaly -> !lags(anomaly.windowEndMillis(), item.moment()))
                 .toList();
-        recent.forEach(anomaly -> item.results()
-                .anomaly(AnalyzerRecords.anomaly(
-                        item.id(), anomaly, AnalyzerRecords.windowCause(anomaly.windowEndMillis()))));
+        recent.forEach(anomaly -> report(item, anomaly, AnalyzerRecords.windowCause(anomaly.windowEndMillis())));
         return recent;
     }
 

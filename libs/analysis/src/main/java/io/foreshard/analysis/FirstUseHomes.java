@@ -1,0 +1,55 @@
+package io.foreshard.analysis;
+
+import io.foreshard.core.Home;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
+import io.foreshard.schemas.MobilityScore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The homes of items when there is no shard map: each item is assumed to live in the region where it was first used. Every region then has one partition, whose
+ * name says so to the readers of the scores, such as {@code first-used-in-eu-west}. Stateless.
+ */
+public final class FirstUseHomes {
+
+    private static final String PREFIX = "first-used-in-";
+    private static final int MAX_NAME_LENGTH = 63;
+    private static final int HASH_LENGTH = 8;
+
+    private FirstUseHomes() {}
+
+    /** Returns a topology with the assumed partition of each region. */
+    public static Topology topology(List<Region> regions, Map<Region, Map<Region, Duration>> roundTrips) {
+        return new Topology(
+                regions,
+                roundTrips,
+                regions.stream().collect(Collectors.toMap(FirstUseHomes::partitionIn, region -> region)));
+    }
+
+    /** Returns the home of an item that has had an access. Call it while new accesses are still pending, since they may be the earliest. */
+    public static Home homeOf(TrackedItem item) {
+        return homeIn(item.rememberFirstUse());
+    }
+
+    /** Returns the home of the items that were first used in a region. */
+    public static Home homeIn(Region region) {
+        return new Home(partitionIn(region), 1);
+    }
+
+    /** Returns whether a score was computed for an assumed home. */
+    public static boolean isAssumed(MobilityScore score) {
+        return score.getHomePartition().startsWith(PREFIX);
+    }
+
+    private static PartitionId partitionIn(Region region) {
+        String name = PREFIX + region.name();
+        return new PartitionId(
+                name.length() <= MAX_NAME_LENGTH
+                        ? name
+                        : name.substring(0, MAX_NAME_LENGTH - HASH_LENGTH) + Integer.toHexString(name.hashCode()));
+    }
+}

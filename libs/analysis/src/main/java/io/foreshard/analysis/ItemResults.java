@@ -1,0 +1,30 @@
+package io.foreshard.analysis;
+
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.MobilityScore;
+
+/** Takes what {@link ItemEvaluation} finds out. The job sends it to its topics and metrics, and {@code foreshard analyze} to its report. */
+public interface ItemResults {
+
+    /** Why something was not counted or not published. */
+    enum Omission {
+        /** An access was older than everything that is remembered. */
+        OLDER_THAN_HISTORY,
+        /** A result lies further back than {@code analyzer.catchUpBound}. */
+        CATCHING_UP,
+        /** There is no score, since the item's home is not in the configured topology. */
+        UNKNOWN_HOME
+    }
+
+    void run(AccessRun run);
+
+    /** @param sinceMillis the start of the period that the anomaly's figures cover, for which the record has no field */
+    void anomaly(AccessAnomaly anomaly, long sinceMillis);
+
+    void score(MobilityScore score);
+
+    void windowsClosed(long count);
+
+    void omitted(Omission reason);
+}
