@@ -5,6 +5,7 @@ import io.foreshard.core.Region;
 /**
  * An access, or its absence, that the model could not expect. Immutable.
  *
+ * @param sinceMillis event time at which the period begins that the figures cover; it ends at {@code timestampMillis}
  * @param timestampMillis event time at which it showed: of the access, or the window's end
  * @param windowEndMillis end of the window it falls into, event time
  * @param observed accesses seen
@@ -16,6 +17,7 @@ import io.foreshard.core.Region;
 public record Anomaly(
         Region region,
         AnomalyKind kind,
+        long sinceMillis,
         long timestampMillis,
         long windowEndMillis,
         double observed,

@@ -4,13 +4,20 @@ import io.foreshard.core.Region;
 import io.foreshard.core.forecast.PredictiveDistribution;
 
 /** What an alarm rests on. Immutable. */
-record Evidence(Region region, long millis, long windowEndMillis, double observed, PredictiveDistribution predicted) {
+record Evidence(
+        Region region,
+        long sinceMillis,
+        long millis,
+        long windowEndMillis,
+        double observed,
+        PredictiveDistribution predicted) {
 
     Anomaly anomaly(AnomalyKind kind, double tail) {
         double severity = -Math.log10(Math.min(1, Math.max(tail, Double.MIN_NORMAL)));
         return new Anomaly(
                 region,
                 kind,
+                sinceMillis,
                 millis,
                 windowEndMillis,
                 observed,

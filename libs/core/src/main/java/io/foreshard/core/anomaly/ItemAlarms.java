@@ -98,7 +98,7 @@ public final class ItemAlarms {
     private Anomaly alarm(
             Trial trial, Region region, Excursion excursion, ClosedWindow closed, AlarmCalibrator calibrator) {
         long end = windows.endOf(closed.window());
-        return new Evidence(region, end, end, closed.observed(), closed.predicted())
+        return new Evidence(region, end - windows.millis(), end, end, closed.observed(), closed.predicted())
                 .anomaly(trial.kind(), trial.tail(excursion.value(), calibrator));
     }
 
@@ -208,7 +208,7 @@ public final class ItemAlarms {
 
     private Evidence evidence(Accesses accesses, double observed, Supplier<PredictiveDistribution> next) {
         long end = windows.endOf(windows.indexOf(accesses.millis()));
-        return new Evidence(accesses.region(), accesses.millis(), end, observed, next.get());
+        return new Evidence(accesses.region(), end - windows.millis(), accesses.millis(), end, observed, next.get());
     }
 
     private static List<Anomaly> with(List<Anomaly> alarms, Anomaly alarm) {
