@@ -53,7 +53,7 @@ public final class AnalyzerRecords {
                 .build();
     }
 
-    /** Published scores name only the kind of a model, so that readers can group by it. */
+    /** Published scores name only the kind of a model, so that readers can group by it, unless {@code analyzer.forecastModel} asks for that model. */
     private static MobilityScore withFullModelNames(ItemContext item, MobilityScore score) {
         List<RegionForecast> forecasts = score.getForecasts().stream()
                 .map(forecast -> RegionForecast.newBuilder(forecast)

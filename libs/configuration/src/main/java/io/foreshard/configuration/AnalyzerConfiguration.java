@@ -79,6 +79,13 @@ public record AnalyzerConfiguration(
                                 + " intermittent demand)")
         SeriesFamily forecastFamily,
 
+        @Setting(
+                value = "best",
+                text =
+                        "Which model forecasts: best (the models compete for each series), or arima or harmonic (like Prophet) for"
+                                + " every series of at least 72 windows, 10 of them with accesses. These two override forecastFamily")
+        ForecastModel forecastModel,
+
         @Setting(value = "45d", range = "1h..3650d", text = "How long an item is remembered after its last access")
         Duration stateTimeToLive,
 
@@ -99,6 +106,15 @@ public record AnalyzerConfiguration(
 
     /** Returns the same options with another family of fitted models. */
     public AnalyzerConfiguration withForecastFamily(SeriesFamily family) {
+        return withModels(family, forecastModel);
+    }
+
+    /** Returns the same options with another choice of the model that forecasts. */
+    public AnalyzerConfiguration withForecastModel(ForecastModel model) {
+        return withModels(forecastFamily, model);
+    }
+
+    private AnalyzerConfiguration withModels(SeriesFamily family, ForecastModel model) {
         return new AnalyzerConfiguration(
                 window,
                 horizon,
@@ -112,6 +128,7 @@ public record AnalyzerConfiguration(
                 historyWindows,
                 maximumItemsPerCustomer,
                 family,
+                model,
                 stateTimeToLive,
                 parallelism,
                 checkpointInterval);

@@ -1,6 +1,7 @@
 package io.foreshard.configuration;
 
 import io.foreshard.core.forecast.FitOptions;
+import io.foreshard.core.forecast.series.SeriesFamily;
 import io.foreshard.core.mobility.AnalyzerOptions;
 import io.foreshard.core.mobility.MoveCost;
 import io.foreshard.core.window.WindowSize;
@@ -47,9 +48,14 @@ public final class AnalyzerModel {
     }
 
     private static FitOptions fit(AnalyzerConfiguration analyzer) {
-        long interval = REFIT_INTERVAL.toMillis() / analyzer.window().toMillis();
+        int interval =
+                (int) Math.max(1, REFIT_INTERVAL.toMillis() / analyzer.window().toMillis());
         int activeWindows = Math.min(FitOptions.DEFAULT.minActiveWindows(), analyzer.historyWindows() / 2);
-        return new FitOptions(
-                analyzer.forecastFamily(), Math.max(MIN_ACTIVE_WINDOWS, activeWindows), (int) Math.max(1, interval));
+        return switch (analyzer.forecastModel()) {
+            case BEST ->
+                new FitOptions(analyzer.forecastFamily(), Math.max(MIN_ACTIVE_WINDOWS, activeWindows), interval);
+            case ARIMA -> new FitOptions(SeriesFamily.ARIMA, MIN_ACTIVE_WINDOWS, interval, FitOptions.Use.ALWAYS);
+            case HARMONIC -> new FitOptions(SeriesFamily.HARMONIC, MIN_ACTIVE_WINDOWS, interval, FitOptions.Use.ALWAYS);
+        };
     }
 }

@@ -276,7 +276,11 @@ public final class DemandForecaster {
         track.update(predicted.logProbability(count), predicted.mean(), count, windows);
     }
 
-    private static void choose(DemandSeries series) {
+    private void choose(DemandSeries series) {
+        if (options.fit().alwaysForecasts() && series.fitted != null) {
+            series.chosen = DemandModel.FITTED;
+            return;
+        }
         if (series.chosen == DemandModel.FITTED && series.fitted == null) {
             series.chosen = DemandModel.MEAN;
         }

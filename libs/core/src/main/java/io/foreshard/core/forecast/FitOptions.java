@@ -9,7 +9,15 @@ import io.foreshard.core.forecast.series.SeriesFamily;
  * @param minActiveWindows windows with accesses in the history before any is, at least 10; a large number switches fitting off
  * @param intervalWindows windows between two fits, at least 1
  */
-public record FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows) {
+public record FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows, Use use) {
+
+    /** When a fitted model forecasts. */
+    public enum Use {
+        /** It competes with the simple models, and the winner is blended into the weekly pattern. */
+        IF_BEST,
+        /** It alone forecasts the whole horizon, with its own intervals. */
+        ALWAYS
+    }
 
     /** All cheap models, once a week of hourly windows, after two days' worth of windows with accesses. */
     public static final FitOptions DEFAULT = new FitOptions(SeriesFamily.AUTO, 48, 168);
@@ -19,5 +27,14 @@ public record FitOptions(SeriesFamily family, int minActiveWindows, int interval
             throw new IllegalArgumentException("fits from " + minActiveWindows + " active windows on, every "
                     + intervalWindows + ": expected at least 10, and 1");
         }
+    }
+
+    /** Lets the fitted model compete with the simple ones. */
+    public FitOptions(SeriesFamily family, int minActiveWindows, int intervalWindows) {
+        this(family, minActiveWindows, intervalWindows, Use.IF_BEST);
+    }
+
+    boolean alwaysForecasts() {
+        return use == Use.ALWAYS;
     }
 }

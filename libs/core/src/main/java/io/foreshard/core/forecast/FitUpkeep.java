@@ -17,6 +17,9 @@ final class FitUpkeep {
     private static final int MIN_WINDOWS_BETWEEN_FITS = 6;
     private static final int MAX_WINDOWS_SINCE_FIT = 1 << 20;
 
+    /** A model that no other can replace should have seen three days of hours, which is what it needs to find and test their season. */
+    private static final int MIN_WINDOWS_WITHOUT_COMPETITION = 72;
+
     private final FitOptions options;
     private final SeriesOptions series;
     private final LocalSlots clock;
@@ -40,7 +43,7 @@ final class FitUpkeep {
     /** Fits the models if they are due, after a window was closed. */
     void refit(DemandSeries demand) {
         pass(demand, 1);
-        if (demand.history.activeWindows() < options.minActiveWindows()) {
+        if (isTooShort(demand)) {
             demand.fitted = null;
             return;
         }
@@ -58,6 +61,11 @@ final class FitUpkeep {
         }
     }
 
+    private boolean isTooShort(DemandSeries demand) {
+        return demand.history.activeWindows() < options.minActiveWindows()
+                || (options.alwaysForecasts() && demand.closedWindows < MIN_WINDOWS_WITHOUT_COMPETITION);
+    }
+
     private SeriesForecaster fit(DemandSeries demand) {
         double[] counts = clock.onWallClock(demand.history.firstWindow(), demand.closedCounts());
         SeriesForecaster fitted = SeriesForecaster.fit(counts, series);
@@ -67,6 +75,14 @@ final class FitUpkeep {
 
     private boolean isDue(DemandSeries demand, SeriesForecaster present) {
         boolean drifted = present.drift() > DRIFT && demand.chosen == DemandModel.FITTED;
-        return drifted || demand.windowsSinceFit >= options.intervalWindows() << demand.misses;
+        return drifted
+                || isOfOtherFamily(present)
+                || demand.windowsSinceFit >= options.intervalWindows() << demand.misses;
+    }
+
+    /** A job may have been restarted with a request for another model, which should not wait for a week. */
+    private boolean isOfOtherFamily(SeriesForecaster present) {
+        return options.alwaysForecasts()
+                && !present.model().equalsIgnoreCase(options.family().name());
     }
 }

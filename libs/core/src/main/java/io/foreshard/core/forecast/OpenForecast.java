@@ -1,5 +1,6 @@
 package io.foreshard.core.forecast;
 
+import io.foreshard.core.forecast.series.SeriesForecast;
 import io.foreshard.core.forecast.series.SeriesForecaster;
 import java.util.Arrays;
 
@@ -22,6 +23,7 @@ final class OpenForecast {
     private final DemandModel model;
     private final int horizon;
     private final long knownSince;
+    private final FitOptions fit;
 
     /** Windows from the first open one to that of the forecast's time. */
     private final int open;
@@ -42,17 +44,30 @@ final class OpenForecast {
         this.model = series.fitted == null && series.chosen == DemandModel.FITTED ? DemandModel.MEAN : series.chosen;
         this.horizon = options.horizonWindows();
         this.knownSince = knownSince;
+        this.fit = options.fit();
         this.open = (int) ((long) Math.floor(asOf) - series.next);
         this.passed = asOf - Math.floor(asOf);
     }
 
     DemandForecast forecast() {
         SeriesForecaster fitted = model == DemandModel.FITTED ? series.fitted : null;
+        if (fitted != null && fit.alwaysForecasts()) {
+            return byFittedAlone(fitted);
+        }
         double[] wholes = fitted != null ? byFitted(fitted.means(steps())) : byLevel();
         forecaster.fadeIntoWeek(series, knownSince, wholes);
         double[] means = shifted(wholes);
         String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
         return new DemandForecast(fitted != null ? fitted.model() : label, means, sumVariance(means));
+    }
+
+    /** A model that was asked for gives the whole forecast and its variance, and is named with its order. */
+    private DemandForecast byFittedAlone(SeriesForecaster fitted) {
+        SeriesForecast forecast = fitted.forecast(steps());
+        return new DemandForecast(
+                fitted.describe(),
+                shifted(byFitted(forecast.means())),
+                forecast.sum(open, horizon).variance());
     }
 
     /** Steps of the fitted models go by the wall clock: an hour that is left out within the horizon has one, too. */

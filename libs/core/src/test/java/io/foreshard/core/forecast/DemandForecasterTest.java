@@ -1,13 +1,18 @@
 package io.foreshard.core.forecast;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.forecast.series.SeriesFamily;
+import io.foreshard.core.forecast.series.SeriesForecast;
+import io.foreshard.core.forecast.series.SeriesForecaster;
+import io.foreshard.core.forecast.series.SeriesOptions;
 import io.foreshard.core.window.LocalSlots;
 import io.foreshard.core.window.WindowSize;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -66,6 +71,46 @@ class DemandForecasterTest {
         DemandForecaster arima = new DemandForecaster(new ForecastOptions(24, 168, 24, fit), UTC);
         DemandSeries series = run(arima, 168, wandering());
         assertEquals("arima", arima.forecast(series, START + 168, START).model());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ARIMA, ARIMA(", "HARMONIC, harmonic[24] AR("})
+    void aRequestedModelAloneForecastsASeriesOnWhichItWouldLose(SeriesFamily family, String name) {
+        double[] counts =
+                new SplittableRandom(3).ints(72, 0, 5).asDoubleStream().toArray();
+        DemandForecaster requested = always(family);
+        SeriesForecast expected = SeriesForecaster.fit(counts, new SeriesOptions(new int[] {24}, 24, family))
+                .forecast(24);
+
+        DemandForecast forecast = requested.forecast(run(requested, 72, hour -> counts[hour]), START + 72, START);
+
+        assertTrue(forecast.model().startsWith(name), forecast.model());
+        assertArrayEquals(expected.means(), forecast.means(), 1e-9);
+    }
+
+    @Test
+    void aRequestedModelWaitsForThreeDays() {
+        DemandForecaster requested = always(SeriesFamily.ARIMA);
+
+        assertEquals(Optional.empty(), run(requested, 71, wandering()).describeFittedModel());
+    }
+
+    @Test
+    void aRequestedModelSoonReplacesOneThatWasFittedBefore() {
+        DemandSeries series = run(168, wandering());
+        DemandForecaster requested = always(SeriesFamily.ARIMA);
+
+        for (int hour = 168; hour < 174; hour++) {
+            close(requested, series, START + hour, series.history().total(START + 167));
+        }
+
+        String model = requested.forecast(series, START + 174, START).model();
+        assertTrue(model.startsWith("ARIMA("), model);
+    }
+
+    private static DemandForecaster always(SeriesFamily family) {
+        return new DemandForecaster(
+                new ForecastOptions(24, 168, 24, new FitOptions(family, 10, 168, FitOptions.Use.ALWAYS)), UTC);
     }
 
     private static IntToDoubleFunction wandering() {

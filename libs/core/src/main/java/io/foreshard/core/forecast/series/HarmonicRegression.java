@@ -53,6 +53,12 @@ final class HarmonicRegression extends Component {
         this.errorWeights = errorWeights;
     }
 
+    /** Names the lengths of the seasons and the order of the errors' autoregression, as in {@code harmonic[24,168] AR(2)}. */
+    @Override
+    String describe() {
+        return "harmonic" + Arrays.toString(harmonics.seasons()).replace(" ", "") + " AR(" + errorWeights.length + ")";
+    }
+
     /** Takes the last of so many values, from which its errors follow. */
     void startFrom(double[] series, int length) {
         time = Math.max(0, length - ERROR_LAGS);
