@@ -1,5 +1,6 @@
 package io.foreshard.flink;
 
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.flink.analyzer.AnalyzerGraph;
 import io.foreshard.flink.submission.JobDescription;
 import io.foreshard.flink.submission.JobSubmission;
@@ -15,7 +16,8 @@ public final class AccessPatternAnalyzer {
                     + " access-anomalies and region-alarms.",
             configuration -> configuration.analyzer().parallelism(),
             configuration -> configuration.analyzer().checkpointInterval(),
-            AnalyzerGraph::connect);
+            AnalyzerGraph::connect,
+            NeededServers.KAFKA);
 
     private AccessPatternAnalyzer() {}
 

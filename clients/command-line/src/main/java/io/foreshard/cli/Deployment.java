@@ -2,7 +2,9 @@ package io.foreshard.cli;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.NeededSecrets;
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PartitionConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.ItemId;
@@ -42,16 +44,22 @@ public final class Deployment {
             description = "Region to connect from; default: the first of the control plane")
     private String from = "";
 
+    private NeededServers needed = NeededServers.ALL;
     private @Nullable ForeshardConfiguration loaded;
 
     /** Keeps the guards of the stores that this class opens. */
     private @Nullable Servers guards;
 
+    /** Begins the execution of a command. */
+    void begin(NeededServers servers) {
+        needed = servers;
+    }
+
     /** Read at the first call. */
     public ForeshardConfiguration configuration() {
         if (loaded == null) {
-            loaded = ForeshardConfiguration.loadFor(
-                    NeededSecrets.COMMAND, Path.of(config.isEmpty() ? "foreshard.yaml" : config));
+            loaded = ConfigurationDocument.read(Path.of(config.isEmpty() ? "foreshard.yaml" : config))
+                    .toConfiguration(System.getenv(), NeededSecrets.COMMAND, needed);
         }
         return loaded;
     }

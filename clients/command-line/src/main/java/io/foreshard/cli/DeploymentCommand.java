@@ -1,5 +1,6 @@
 package io.foreshard.cli;
 
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
 import java.util.List;
@@ -23,8 +24,14 @@ public abstract class DeploymentCommand implements Callable<Integer> {
     /** Returns the exit code; what it has printed is flushed afterwards. */
     protected abstract int run() throws InterruptedException;
 
+    /** A command that works with the analyzer alone overrides this. */
+    protected NeededServers neededServers() {
+        return NeededServers.ALL;
+    }
+
     @Override
     public final Integer call() throws InterruptedException {
+        deployment.begin(neededServers());
         try {
             return run();
         } finally {

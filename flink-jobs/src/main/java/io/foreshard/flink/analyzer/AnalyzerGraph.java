@@ -12,6 +12,7 @@ import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.LogCounts;
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.logs.AccessRecords;
@@ -72,10 +73,12 @@ public final class AnalyzerGraph {
         SingleOutputStreamOperator<MobilityScore> scores = accesses.union(entries(map), signals(queries))
                 .keyBy(Signal::customerId, Types.STRING)
                 .connect(ticks.union(rules(map), published(parameters)).broadcast(Directives.states()))
-                .process(new ItemAnalysis(settings), RecordType.ofRecord(MobilityScore.class))
+                .process(
+                        new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
+                        RecordType.ofRecord(MobilityScore.class))
                 .name("item analysis")
                 .uid("item-analysis");
-        SingleOutputStreamOperator<AccessAnomaly> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
+        SingleOutputStreamOperator<Outgoing<AccessAnomaly>> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
                 .connect(ticks)
                 .process(new RegionWatch(settings))
                 .name("region watch")
@@ -101,7 +104,10 @@ public final class AnalyzerGraph {
         wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
         RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());
         wiring.write(results.alarms(), new RecordSink<>(RegionAlarm.class, Topic.REGION_ALARMS, byRegion));
-        wiring.writeByCustomer(results.anomalies(), Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId);
+        wiring.write(
+                results.anomalies(),
+                RecordSink.byCustomer(AccessAnomaly.class, Topic.ACCESS_ANOMALIES, AccessAnomaly::getCustomerId),
+                anomaly -> anomaly);
     }
 
     /** Describes how the job reads the topic of accesses. */

@@ -1,5 +1,6 @@
 package io.foreshard.flink.analyzer;
 
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerReport;
@@ -11,6 +12,6 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 record AnalyzerStreams(
         DataStream<MobilityScore> scores,
         DataStream<AccessRun> runs,
-        DataStream<AccessAnomaly> anomalies,
+        DataStream<Outgoing<AccessAnomaly>> anomalies,
         DataStream<RegionAlarm> alarms,
         DataStream<CustomerReport> reports) {}

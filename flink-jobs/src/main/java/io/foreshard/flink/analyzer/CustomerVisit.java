@@ -4,12 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.analysis.Due;
+import io.foreshard.analysis.FirstUseHomes;
 import io.foreshard.analysis.ItemContext;
 import io.foreshard.analysis.ItemEvaluation;
 import io.foreshard.analysis.Moment;
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.schemas.ItemDemand;
 import io.foreshard.schemas.MapScope;
@@ -24,11 +27,15 @@ record CustomerVisit(
         Moment moment,
         Results results,
         ItemEvaluation evaluation,
+        HomeSource homes,
         DefaultRule rule,
         int maximumItems) {
 
     /** Segments of one item that wait for event time; with more, all are counted. */
     static final int MAX_PENDING = 1000;
+
+    /** An item that begins anew under a longer window has no first use. This home is in no region, so the item gets no score before its next access. */
+    private static final Home NOT_USED_YET = new Home(new PartitionId("not-used-yet"), 1);
 
     void onAccesses(Signal.Accesses accesses) throws Exception {
         if (Lifetimes.isDead(accesses)) {
@@ -192,6 +199,11 @@ record CustomerVisit(
 
     private ItemContext context(String itemId, TrackedItem item, DefaultRule byRule) throws Exception {
         ItemId id = new ItemId(customer.id, itemId);
-        return new ItemContext(id, item, customer.homeOf(id, byRule), moment, results);
+        Home home = homes == HomeSource.SHARD_MAP ? customer.homeOf(id, byRule) : firstUseOf(item);
+        return new ItemContext(id, item, home, moment, results);
+    }
+
+    private static Home firstUseOf(TrackedItem item) {
+        return item.state.accesses() == 0 && item.pending().isEmpty() ? NOT_USED_YET : FirstUseHomes.homeOf(item);
     }
 }

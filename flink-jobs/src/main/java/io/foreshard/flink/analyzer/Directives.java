@@ -19,14 +19,16 @@ final class Directives {
     private static final String ONLY = "rule";
 
     private final AnalyzerSettings configured;
+    private final HomeSource homes;
     private final BroadcastState<String, ShardMapChange> rules;
     private final BroadcastState<String, AnalyzerParameters> parameters;
     private DefaultRule rule;
     private AnalyzerSettings settings;
 
     /** @param configured used until something else is published */
-    Directives(OperatorStateStore state, AnalyzerSettings configured) throws Exception {
+    Directives(OperatorStateStore state, AnalyzerSettings configured, HomeSource homes) throws Exception {
         this.configured = configured;
+        this.homes = homes;
         this.rules = state.getBroadcastState(of("rule", ShardMapChange.class));
         this.parameters = state.getBroadcastState(of("parameters", AnalyzerParameters.class));
         this.rule = ruleOf(rules.get(ONLY));
@@ -78,7 +80,10 @@ final class Directives {
         return change == null ? configured.ruleUntilKnown() : MapCheck.rule(change);
     }
 
+    /** Published parameters hold the partitions of a deployment, among which the analyzer alone would find none of its homes. */
     private AnalyzerSettings settingsOf(@Nullable AnalyzerParameters given) {
-        return given == null || given.getEnded() ? configured : configured.with(LiveParameters.of(given));
+        return given == null || given.getEnded() || homes == HomeSource.FIRST_USE
+                ? configured
+                : configured.with(LiveParameters.of(given));
     }
 }

@@ -7,6 +7,8 @@ import io.foreshard.analysis.Moment;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.Erasures;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
@@ -41,10 +43,11 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         implements CheckpointedFunction {
 
     static final OutputTag<AccessRun> RUNS = new OutputTag<>("runs", RecordType.ofRecord(AccessRun.class));
-    static final OutputTag<AccessAnomaly> ANOMALIES =
-            new OutputTag<>("anomalies", RecordType.ofRecord(AccessAnomaly.class));
+    static final OutputTag<Outgoing<AccessAnomaly>> ANOMALIES =
+            new OutputTag<>("anomalies", OutgoingCodec.typeOf(AccessAnomaly.class));
 
     private final AnalyzerSettings settings;
+    private final HomeSource homes;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
     private transient Directives directives;
@@ -57,8 +60,9 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     /** Customers without a timer were last looked for at the end of this window. It is {@link Long#MAX_VALUE} once there are none. */
     private transient long searchedUpTo;
 
-    ItemAnalysis(AnalyzerSettings settings) {
+    ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
         this.settings = settings;
+        this.homes = homes;
     }
 
     /** Every instance gets the profiles of all, since there may be more or fewer of them than before. */
@@ -67,7 +71,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         profileState = context.getOperatorStateStore()
                 .getUnionListState(new ListStateDescriptor<>("profiles", RegionSnapshot.TYPE));
         profiles = RegionProfiles.restore(profileState.get(), instance());
-        directives = new Directives(context.getOperatorStateStore(), settings);
+        directives = new Directives(context.getOperatorStateStore(), settings, homes);
         evaluation = new ItemEvaluation(directives.settings(), profiles);
         erasures = new Erasures(context.getOperatorStateStore(), settings.takesAccessesFor());
     }
@@ -211,7 +215,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private CustomerVisit visit(String customerId, Moment moment, Results results) throws Exception {
         int maximumItems = settings.analyzer().maximumItemsPerCustomer();
         Customer customer = customers.get(customerId);
-        return new CustomerVisit(customer, moment, results, evaluation, directives.rule(), maximumItems);
+        return new CustomerVisit(customer, moment, results, evaluation, homes, directives.rule(), maximumItems);
     }
 
     private Moment moment(long watermark, long processingTime) {

@@ -4,6 +4,8 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.analysis.AnomalyGrouping;
 import io.foreshard.analysis.Moment;
 import io.foreshard.core.Region;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.RegionAlarm;
@@ -27,8 +29,8 @@ import org.apache.flink.util.OutputTag;
  * id; alarms go out beside them. One instance sees all: anomalies are few. Ticks let time pass, whether there are anomalies or not.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, AccessAnomaly>
-        implements CheckpointedFunction, ResultTypeQueryable<AccessAnomaly> {
+final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Directive, Outgoing<AccessAnomaly>>
+        implements CheckpointedFunction, ResultTypeQueryable<Outgoing<AccessAnomaly>> {
 
     static final OutputTag<RegionAlarm> ALARMS =
             new OutputTag<>("region-alarms", RecordType.ofRecord(RegionAlarm.class));
@@ -44,8 +46,8 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
 
     /** The overload of {@code process} that takes the type is internal to Flink. */
     @Override
-    public TypeInformation<AccessAnomaly> getProducedType() {
-        return RecordType.ofRecord(AccessAnomaly.class);
+    public TypeInformation<Outgoing<AccessAnomaly>> getProducedType() {
+        return OutgoingCodec.typeOf(AccessAnomaly.class);
     }
 
     @Override
@@ -71,12 +73,14 @@ final class RegionWatch extends CoProcessFunction<AccessAnomaly, Directive, Acce
     }
 
     @Override
-    public void processElement1(AccessAnomaly anomaly, Context context, Collector<AccessAnomaly> out) {
-        out.collect(grouping.add(anomaly, alarm -> publish(alarm, context)));
+    public void processElement1(
+            Outgoing<AccessAnomaly> anomaly, Context context, Collector<Outgoing<AccessAnomaly>> out) {
+        AccessAnomaly marked = grouping.add(anomaly.value(), alarm -> publish(alarm, context));
+        out.collect(new Outgoing<>(marked, anomaly.headers()));
     }
 
     @Override
-    public void processElement2(Directive tick, Context context, Collector<AccessAnomaly> out) {
+    public void processElement2(Directive tick, Context context, Collector<Outgoing<AccessAnomaly>> out) {
         long now = settings.timeScale().toEventMillis(context.timerService().currentProcessingTime());
         grouping.advance(new Moment(context.timerService().currentWatermark(), now), alarm -> publish(alarm, context));
     }

@@ -1,9 +1,12 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.ItemResults;
+import io.foreshard.analysis.ItemResults.Omission;
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.codec.EvidenceHeader;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
@@ -27,7 +30,9 @@ record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetr
     @Override
     public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
         metrics.anomalies.inc();
-        others.output(ItemAnalysis.ANOMALIES, anomaly);
+        others.output(
+                ItemAnalysis.ANOMALIES,
+                Outgoing.of(anomaly).withHeader(EvidenceHeader.NAME, EvidenceHeader.format(sinceMillis)));
     }
 
     @Override

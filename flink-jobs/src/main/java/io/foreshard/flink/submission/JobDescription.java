@@ -1,6 +1,7 @@
 package io.foreshard.flink.submission;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.flink.topics.JobWiring;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import java.util.function.Function;
  * @param parallelism by the configuration
  * @param checkpointInterval by the configuration, clock time
  * @param graph connects sources, operators and sinks
+ * @param servers that the configuration has to name
  */
 public record JobDescription(
         String name,
@@ -22,4 +24,17 @@ public record JobDescription(
         String purpose,
         Function<ForeshardConfiguration, Integer> parallelism,
         Function<ForeshardConfiguration, Duration> checkpointInterval,
-        Consumer<JobWiring> graph) {}
+        Consumer<JobWiring> graph,
+        NeededServers servers) {
+
+    /** Describes a job that needs the configuration of a whole deployment. */
+    public JobDescription(
+            String name,
+            String id,
+            String purpose,
+            Function<ForeshardConfiguration, Integer> parallelism,
+            Function<ForeshardConfiguration, Duration> checkpointInterval,
+            Consumer<JobWiring> graph) {
+        this(name, id, purpose, parallelism, checkpointInterval, graph, NeededServers.ALL);
+    }
+}

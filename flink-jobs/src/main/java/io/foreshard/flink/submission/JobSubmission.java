@@ -69,7 +69,7 @@ public final class JobSubmission {
     private static void submit(JobDescription job, JobArguments given, CommandLine commandLine) throws Exception {
         StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment();
         if (given.plan) {
-            assemble(job, given.source().load(), given.delivery, environment);
+            assemble(job, given.source().load(job.servers()), given.delivery, environment);
             commandLine.getOut().println(environment.getExecutionPlan());
             return;
         }
@@ -108,12 +108,12 @@ public final class JobSubmission {
     }
 
     private static JobWiring prepare(JobDescription job, JobArguments given) {
-        ForeshardConfiguration configuration = given.source().load();
+        ForeshardConfiguration configuration = given.source().load(job.servers());
         JobSecrets secrets = given.localSecrets ? given.source() : JobSecrets.IN_GRAPH;
         given.takePartitions(configuration.kafka(), prepareTopics(configuration));
         return assemble(
                 job,
-                given.source().load(),
+                given.source().load(job.servers()),
                 given.delivery,
                 StreamExecutionEnvironment.getExecutionEnvironment(),
                 secrets);

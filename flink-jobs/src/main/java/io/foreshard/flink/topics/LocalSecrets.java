@@ -2,6 +2,7 @@ package io.foreshard.flink.topics;
 
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.NeededSecrets;
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import java.io.Serializable;
@@ -39,11 +40,16 @@ public record LocalSecrets(String file, Map<String, String> settings) implements
         settings = Map.copyOf(settings);
     }
 
-    /** Reads the configuration of this machine. */
-    public ForeshardConfiguration load() {
+    /** Reads the configuration of this machine for Kafka's secrets. */
+    ForeshardConfiguration load() {
+        return load(NeededServers.KAFKA);
+    }
+
+    /** Reads the configuration of this machine for a job. */
+    public ForeshardConfiguration load(NeededServers servers) {
         ConfigurationDocument document = ConfigurationDocument.read(Path.of(file));
         settings.forEach(document::override);
-        return document.toConfiguration(System.getenv(), NeededSecrets.JOB);
+        return document.toConfiguration(System.getenv(), NeededSecrets.JOB, servers);
     }
 
     /** Returns the properties that hold a secret. Those that refer to a provider of the user, or configure one, do not count. */

@@ -2,9 +2,11 @@ package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.AccessSegment;
 import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.Origin;
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
@@ -57,7 +59,11 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     public static AnalysisHarness open(Map<String, ?> settings) throws Exception {
-        return open(create(settings, 0, new HashMapStateBackend()));
+        return open(TestConfiguration.with(settings));
+    }
+
+    static AnalysisHarness open(ForeshardConfiguration configuration) throws Exception {
+        return open(create(configuration, 0, new HashMapStateBackend()));
     }
 
     private static AnalysisHarness open(AnalysisHarness created) throws Exception {
@@ -67,23 +73,31 @@ public final class AnalysisHarness implements AutoCloseable {
 
     /** With state in RocksDB, which keeps copies: what is changed and not put back is lost. */
     static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
-        return open(create(settings, 0, new EmbeddedRocksDBStateBackend()));
+        return open(create(TestConfiguration.with(settings), 0, new EmbeddedRocksDBStateBackend()));
     }
 
     /** Goes on from a snapshot. */
     static AnalysisHarness restore(Map<String, ?> settings, OperatorSubtaskState state, long offset, long clock)
             throws Exception {
-        AnalysisHarness restored = create(settings, offset, new HashMapStateBackend());
+        return restore(TestConfiguration.with(settings), state, offset, clock);
+    }
+
+    static AnalysisHarness restore(
+            ForeshardConfiguration configuration, OperatorSubtaskState state, long offset, long clock)
+            throws Exception {
+        AnalysisHarness restored = create(configuration, offset, new HashMapStateBackend());
         restored.harness.initializeState(state);
         restored.harness.open();
         restored.clock(clock);
         return restored;
     }
 
-    private static AnalysisHarness create(Map<String, ?> settings, long offset, StateBackend state) throws Exception {
-        AnalyzerSettings given = AnalyzerSettings.of(TestConfiguration.with(settings));
+    private static AnalysisHarness create(ForeshardConfiguration configuration, long offset, StateBackend state)
+            throws Exception {
+        AnalyzerSettings given = AnalyzerSettings.of(configuration);
         var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, MobilityScore>(
-                new CoBroadcastWithKeyedOperator<>(new ItemAnalysis(given), List.of(Directives.states())),
+                new CoBroadcastWithKeyedOperator<>(
+                        new ItemAnalysis(given, HomeSource.of(configuration)), List.of(Directives.states())),
                 Signal::customerId,
                 null,
                 BasicTypeInfo.STRING_TYPE_INFO,
@@ -226,7 +240,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     List<AccessAnomaly> anomalies() {
-        return side(ItemAnalysis.ANOMALIES);
+        return side(ItemAnalysis.ANOMALIES).stream().map(Outgoing::value).toList();
     }
 
     /** Asks about a customer at the present time of the clock, and returns the answer. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.flink.AccessPatternAnalyzer;
+import io.foreshard.flink.MigrationPlanner;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.topics.Truststore;
 import io.foreshard.servers.TlsIdentity;
@@ -44,6 +45,20 @@ class JobSubmissionTest {
         String both = refused("--config", config, "--set", "analyzer.window=0s", "--set", "analyzer.parallelism=0");
         assertTrue(both.contains("analyzer.window") && both.contains("analyzer.parallelism"), both);
         assertTrue(refused("--config", config, "--delivery", "at-most-once").contains("at-least-once"));
+    }
+
+    @Test
+    void withoutEtcdAndPartitionsTheAnalyzerIsAssembledAndThePlannerIsRefused() throws Exception {
+        Path file = Files.writeString(
+                folder.resolve("foreshard.yaml"),
+                "regions: [eu, us]\nkafka: {bootstrapServers: [kafka.invalid:9092]}\n");
+        String[] plan = {"--config", file.toString(), "--plan"};
+
+        AccessPatternAnalyzer.main(plan);
+
+        String refusal = assertThrows(JobRefusedException.class, () -> MigrationPlanner.main(plan))
+                .toString();
+        assertTrue(refusal.contains("everything else needs etcd and partitions"), refusal);
     }
 
     /** Kafka aborts transactions after 15 minutes, and a checkpoint may take five. */

@@ -32,11 +32,14 @@ public record AnalyzerSettings(
 
     /** @throws IllegalArgumentException if the options do not fit together */
     public static AnalyzerSettings of(ForeshardConfiguration configuration) {
+        Topology topology = configuration.isAnalyzerAlone()
+                ? FirstUseHomes.topology(configuration.regions(), configuration.roundTripsOrAssumed())
+                : configuration.toTopology();
         return new AnalyzerSettings(
                 configuration.analyzer(),
-                LiveParameters.of(configuration),
+                LiveParameters.of(configuration, topology),
                 configuration.timeScale(),
-                new DefaultRule(configuration.partitions().keySet(), 1),
+                new DefaultRule(topology.partitions().keySet(), 1),
                 configuration.planner().placement().moveCostRoundTrips());
     }
 

@@ -11,7 +11,12 @@ public final class ConfigurationException extends IllegalArgumentException {
     private final transient List<Violation> violations;
 
     public ConfigurationException(String source, List<Violation> violations) {
-        super(message(source, violations));
+        this(source, violations, "");
+    }
+
+    /** @param note a last line about the file as a whole; empty for none */
+    public ConfigurationException(String source, List<Violation> violations, String note) {
+        super(message(source, violations) + (note.isEmpty() ? "" : "\n" + note));
         this.violations = List.copyOf(violations);
     }
 

@@ -63,6 +63,9 @@ public record ForeshardConfiguration(
     /** Every option there is. */
     public static final List<Option> OPTIONS = SettingRecords.options(ForeshardConfiguration.class, List.of());
 
+    /** The analyzer alone assumes this round trip between all regions if none is configured. Scores depend only on the ratios of round trips. */
+    public static final Duration ASSUMED_ROUND_TRIP = Duration.ofMillis(100);
+
     public ForeshardConfiguration {
         regions = List.copyOf(regions);
         roundTrips = Collections.unmodifiableMap(new TreeMap<>(roundTrips));
@@ -97,7 +100,31 @@ public record ForeshardConfiguration(
         return ConfigurationDocument.read(file).toConfiguration(System.getenv(), program);
     }
 
-    /** Regions, round trips and partitions as the core knows them. */
+    /** Returns whether Kafka is the only server, so that there is no shard map. Only programs that ask for {@link NeededServers#KAFKA} get such a configuration. */
+    public boolean isAnalyzerAlone() {
+        return partitions.isEmpty();
+    }
+
+    /** Returns whether the round trips were left out, which only the analyzer alone allows. */
+    public boolean assumesRoundTrips() {
+        return roundTrips.isEmpty() && regions.size() > 1;
+    }
+
+    /** Returns the configured round trips, or else {@link #ASSUMED_ROUND_TRIP} for every pair of regions. */
+    public Map<Region, Map<Region, Duration>> roundTripsOrAssumed() {
+        if (!assumesRoundTrips()) {
+            return roundTrips;
+        }
+        Map<Region, Duration> row =
+                regions.stream().collect(Collectors.toUnmodifiableMap(to -> to, to -> ASSUMED_ROUND_TRIP));
+        return regions.stream().collect(Collectors.toUnmodifiableMap(from -> from, from -> row));
+    }
+
+    /**
+     * Regions, round trips and partitions as the core knows them.
+     *
+     * @throws IllegalArgumentException for the analyzer alone, which has no partitions
+     */
     public Topology toTopology() {
         Map<PartitionId, Region> places = new TreeMap<>();
         partitions.forEach((id, partition) -> places.put(id, partition.region()));

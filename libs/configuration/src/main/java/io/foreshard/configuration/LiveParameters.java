@@ -48,9 +48,14 @@ public record LiveParameters(
     }
 
     public static LiveParameters of(ForeshardConfiguration configuration) {
+        return of(configuration, configuration.toTopology());
+    }
+
+    /** Takes the topology from the caller, for a configuration without partitions. */
+    public static LiveParameters of(ForeshardConfiguration configuration, Topology topology) {
         AnalyzerConfiguration analyzer = configuration.analyzer();
         return new LiveParameters(
-                configuration.toTopology(),
+                topology,
                 configuration.timeZones(),
                 analyzer.readWeight(),
                 analyzer.writeWeight(),

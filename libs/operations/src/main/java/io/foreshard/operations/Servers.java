@@ -66,7 +66,6 @@ public final class Servers implements AutoCloseable {
 
     private final ForeshardConfiguration configuration;
     private final Region from;
-    private final Topology topology;
     private final Resources resources = new Resources();
     private final Map<PartitionId, AsyncPartitionStore> stores = new ConcurrentHashMap<>();
     private final Map<PartitionId, AsyncPartitionStore> unverifiedStores = new ConcurrentHashMap<>();
@@ -93,7 +92,6 @@ public final class Servers implements AutoCloseable {
     public Servers(ForeshardConfiguration configuration, Region from) {
         this.configuration = configuration;
         this.from = from;
-        this.topology = configuration.toTopology();
     }
 
     public ForeshardConfiguration configuration() {
@@ -105,7 +103,7 @@ public final class Servers implements AutoCloseable {
     }
 
     public Topology topology() {
-        return topology;
+        return configuration.toTopology();
     }
 
     /** Returns the name of a partition's region, which is empty if the partition has been removed from the configuration. */

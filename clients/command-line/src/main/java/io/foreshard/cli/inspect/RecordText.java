@@ -8,6 +8,7 @@ import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.codec.AccessEventDecoder;
+import io.foreshard.schemas.codec.EvidenceHeader;
 import io.foreshard.schemas.codec.RecordRejectedException;
 import io.foreshard.schemas.codec.SchemaRegistry;
 import io.foreshard.schemas.codec.SchemaSource;
@@ -17,10 +18,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.io.DecoderFactory;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a topic as JSON, each on one line. For one thread. */
@@ -39,7 +42,16 @@ final class RecordText {
         this.accesses = new AccessEventDecoder(schemas, registry == null ? null : new SchemaRegistry(registry.value()));
     }
 
-    String of(byte @Nullable [] value) {
+    /** An anomaly gets the time of its {@link EvidenceHeader} as a last field. */
+    String of(byte @Nullable [] value, Headers headers) {
+        String json = ofValue(value);
+        OptionalLong since = topic == Topic.ACCESS_ANOMALIES ? EvidenceHeader.read(headers) : OptionalLong.empty();
+        return since.isPresent() && json.endsWith("}")
+                ? json.substring(0, json.length() - 1) + ", \"evidenceSince\": " + since.getAsLong() + "}"
+                : json;
+    }
+
+    private String ofValue(byte @Nullable [] value) {
         if (value == null) {
             return "null";
         }

@@ -3,7 +3,10 @@ package io.foreshard.cli.inspect;
 import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.KafkaConfiguration;
+import io.foreshard.configuration.NeededServers;
+import io.foreshard.operations.Servers;
 import io.foreshard.operations.TimeText;
+import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.schemas.codec.Topic;
 import java.io.PrintWriter;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,11 @@ public final class TailCommand extends DeploymentCommand {
     private @Nullable Integer limit;
 
     @Override
+    protected NeededServers neededServers() {
+        return NeededServers.KAFKA;
+    }
+
+    @Override
     protected int run() {
         if (limit != null && limit < 1) {
             throw new CommandFailure("--limit " + limit + ": expected at least 1");
@@ -55,9 +64,41 @@ public final class TailCommand extends DeploymentCommand {
         try (TopicReading reading = deployment.reading(topic)) {
             RecordText text = new RecordText(topic, reading.schemas(), kafka);
             PrintWriter lines = new PrintWriter(out(), true);
-            read(reading, record -> lines.println(text.of(record.value())));
+            Consumer<ConsumerRecord<byte[], byte[]>> printer =
+                    record -> lines.println(text.of(record.value(), record.headers()));
+            if (topic == Topic.MOBILITY_SCORES) {
+                readScores(reading, printer);
+            } else {
+                read(reading, printer);
+            }
         }
         return 0;
+    }
+
+    private void readScores(TopicReading reading, Consumer<ConsumerRecord<byte[], byte[]>> printer) {
+        ScoreNotes notes = new ScoreNotes(reading.schemas(), err());
+        read(reading, record -> {
+            notes.see(record);
+            printer.accept(record);
+        });
+        if (!follow) {
+            notes.explainIfEmpty(() -> whyEmpty(reading));
+        }
+    }
+
+    private String whyEmpty(TopicReading reading) {
+        Optional<Instant> written = latest(reading, Instant.EPOCH, 1).stream()
+                .map(record -> Instant.ofEpochMilli(record.timestamp()))
+                .findFirst();
+        if (written.isEmpty()) {
+            try (Servers servers = deployment.servers()) {
+                return new ScoreSurvey(servers).reason();
+            }
+        }
+        return written.get().isBefore(since)
+                ? "None matches --since " + Words.time(since) + ": the latest was written at "
+                        + Words.time(written.get(), Instant.now()) + "."
+                : "The first ones have only just arrived, so run the command again.";
     }
 
     private void read(TopicReading reading, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
@@ -66,14 +107,15 @@ public final class TailCommand extends DeploymentCommand {
         } else if (limit == null) {
             reading.since(since, Long.MAX_VALUE, reader);
         } else {
-            latest(reading, limit).forEach(reader);
+            latest(reading, since, limit).forEach(reader);
         }
     }
 
     /** The latest records of all Kafka partitions together, by their time. */
-    private List<ConsumerRecord<byte[], byte[]>> latest(TopicReading reading, int count) {
+    private static List<ConsumerRecord<byte[], byte[]>> latest(TopicReading reading, Instant since, int count) {
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-        reading.since(since, count, records::add);
+        // The limit counts offsets, and the marker of a transaction may follow each record.
+        reading.since(since, 2L * count, records::add);
         records.sort(Comparator.comparingLong(ConsumerRecord::timestamp));
         return records.subList(Math.max(0, records.size() - count), records.size());
     }

@@ -4,10 +4,12 @@ import io.foreshard.cli.CommandFailure;
 import io.foreshard.cli.CompactionBound;
 import io.foreshard.cli.DeploymentCommand;
 import io.foreshard.configuration.AccessLogConfiguration;
+import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.KafkaConfiguration.TopicSettings;
 import io.foreshard.configuration.LogField;
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdCheck;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -64,6 +66,11 @@ public abstract class Checkup extends DeploymentCommand {
         Init() {
             super(true);
         }
+
+        @Override
+        protected NeededServers neededServers() {
+            return NeededServers.KAFKA;
+        }
     }
 
     @Command(
@@ -87,11 +94,29 @@ public abstract class Checkup extends DeploymentCommand {
 
     private void checkAll(Servers servers, ServerChecks checks) {
         ForeshardConfiguration configuration = deployment.configuration();
-        RuleSetup setup = new RuleSetup(servers, out());
         attempt("kafka", () -> topics(servers.admin(), checks));
         if (!configuration.accessLogs().equals(AccessLogConfiguration.NONE)) {
             attempt("access logs", () -> mapping(configuration));
         }
+        if (configuration.isAnalyzerAlone()) {
+            printAssumptions(configuration);
+        } else {
+            checkStorage(servers, checks);
+        }
+    }
+
+    private void printAssumptions(ForeshardConfiguration configuration) {
+        out().println(
+                        "NOTE    no etcd and no partitions: the analyzer runs alone, and an item's home is where it was first used");
+        if (configuration.assumesRoundTrips()) {
+            out().println("NOTE    no roundTrips: all regions are assumed to be "
+                    + DurationText.format(ForeshardConfiguration.ASSUMED_ROUND_TRIP) + " apart");
+        }
+    }
+
+    private void checkStorage(Servers servers, ServerChecks checks) {
+        ForeshardConfiguration configuration = deployment.configuration();
+        RuleSetup setup = new RuleSetup(servers, out());
         attempt("etcd", () -> etcd(servers.etcd(), checks, setup));
         if (failures == 0) {
             policies(new KnownPolicies(servers));

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.DeadLetter;
+import io.foreshard.schemas.codec.EvidenceHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.codec.Topic;
@@ -15,12 +19,17 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
 /** What {@code foreshard tail} prints of a record. */
 class RecordTextTest {
 
     private static String text(Topic topic, byte[] value) {
+        return text(topic, value, new RecordHeaders());
+    }
+
+    private static String text(Topic topic, byte[] value, RecordHeaders headers) {
         var configuration = ConfigurationDocument.empty(Path.of(""))
                 .set("regions", List.of("eu"))
                 .set("partitions.eu-1.region", "eu")
@@ -30,7 +39,34 @@ class RecordTextTest {
                 .set("kafka.bootstrapServers", "127.0.0.1:9092")
                 .set("etcd.endpoints", "127.0.0.1:2379")
                 .toConfiguration(Map.of());
-        return new RecordText(topic, SchemaSource.NONE, configuration.kafka()).of(value);
+        return new RecordText(topic, SchemaSource.NONE, configuration.kafka()).of(value, headers);
+    }
+
+    @Test
+    void anAnomalyShowsTheStartOfItsEvidenceIfItHasThatHeader() throws IOException {
+        AccessAnomaly anomaly = AccessAnomaly.newBuilder()
+                .setId("id")
+                .setCustomerId("anna")
+                .setItemId("cart")
+                .setRegion("eu")
+                .setKind(AnomalyKind.SPIKE)
+                .setTimestamp(9)
+                .setWindowEnd(10)
+                .setObserved(50)
+                .setExpected(5)
+                .setLower(1)
+                .setUpper(9)
+                .setSeverity(4)
+                .build();
+        byte[] value = RecordCodec.of(AccessAnomaly.class).encode(anomaly);
+        RecordHeaders headers = new RecordHeaders();
+        EvidenceHeader.write(headers, 7);
+
+        assertEquals(anomaly.toString(), text(Topic.ACCESS_ANOMALIES, value));
+        ObjectMapper json = new ObjectMapper();
+        assertEquals(
+                ((ObjectNode) json.readTree(anomaly.toString())).put("evidenceSince", 7),
+                json.readTree(text(Topic.ACCESS_ANOMALIES, value, headers)));
     }
 
     @Test

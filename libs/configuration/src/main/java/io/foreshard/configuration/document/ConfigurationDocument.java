@@ -5,6 +5,7 @@ import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.NeededSecrets;
+import io.foreshard.configuration.NeededServers;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.Violation;
@@ -177,10 +178,25 @@ public final class ConfigurationDocument {
 
     /** Does the same, but leaves the files of secrets unread that the program does not need. */
     public ForeshardConfiguration toConfiguration(Map<String, String> environment, NeededSecrets needed) {
-        ConfigurationReader reader = new ConfigurationReader(root, folder, environment, needed);
+        return toConfiguration(environment, needed, NeededServers.ALL);
+    }
+
+    /** Does the same for a program that may accept a configuration for the analyzer alone. */
+    public ForeshardConfiguration toConfiguration(
+            Map<String, String> environment, NeededSecrets secrets, NeededServers servers) {
+        ConfigurationReader reader = new ConfigurationReader(root, folder, environment, secrets);
         Values values = reader.read();
         List<Violation> violations = new ArrayList<>(reader.violations());
         new CrossChecks(values, violations).check();
+        if (AnalyzerAlone.isMeantBy(root.keySet(), violations)) {
+            List<Violation> remaining = AnalyzerAlone.remaining(root.keySet(), violations);
+            if (servers == NeededServers.KAFKA) {
+                violations = remaining;
+                values = AnalyzerAlone.completed(values);
+            } else if (remaining.isEmpty()) {
+                throw new ConfigurationException(source, violations, AnalyzerAlone.REFUSAL);
+            }
+        }
         report(violations, warnings(reader, values));
         return SettingRecords.read(ForeshardConfiguration.class, List.of(), values);
     }

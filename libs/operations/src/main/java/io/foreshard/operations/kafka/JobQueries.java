@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +31,22 @@ public record JobQueries(Servers servers, Duration timeout) {
 
     /** Returns the reports of the jobs that have answered in time. */
     public Map<ReportingJob, CustomerReport> ask(String customer, @Nullable String item) {
-        return send(QueryKind.EXPLAIN, customer, item);
+        return send(QueryKind.EXPLAIN, customer, item, JOBS);
+    }
+
+    /** Returns the analyzer's report if it comes in time, and does not wait for a planner. */
+    public Optional<CustomerReport> askAnalyzer(String customer) {
+        return Optional.ofNullable(send(QueryKind.EXPLAIN, customer, null, List.of(ReportingJob.ANALYZER))
+                .get(ReportingJob.ANALYZER));
     }
 
     /** Has both jobs forget the customer, and returns the reports of those that have answered in time. The others do it when they read the query. */
     public Map<ReportingJob, CustomerReport> erase(String customer) {
-        return send(QueryKind.ERASE, customer, null);
+        return send(QueryKind.ERASE, customer, null, JOBS);
     }
 
-    private Map<ReportingJob, CustomerReport> send(QueryKind kind, String customer, @Nullable String item) {
+    private Map<ReportingJob, CustomerReport> send(
+            QueryKind kind, String customer, @Nullable String item, List<ReportingJob> awaited) {
         return servers.read(Topic.CUSTOMER_REPORTS, reports -> {
             reports.seekToEnd();
             CustomerQuery query = CustomerQuery.newBuilder()
@@ -59,7 +67,7 @@ public record JobQueries(Servers servers, Duration timeout) {
                         }
                     },
                     unreadable -> {});
-            boolean unused = reports.pollUntil(() -> answers.keySet().containsAll(JOBS), timeout, reader);
+            boolean unused = reports.pollUntil(() -> answers.keySet().containsAll(awaited), timeout, reader);
             return answers;
         });
     }
