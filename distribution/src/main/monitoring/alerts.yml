@@ -252,6 +252,16 @@ groups:
           summary: '{{ $value | humanize }} records wait for the job {{ $labels.job_name }}.'
           runbook_url: docs/runbook.md#scores-and-moves-are-late
 
+      # The counter shows an alarm that began and ended between two scrapes. The end of an alarm raises neither metric.
+      - alert: ForeshardRegionAlarm
+        expr: |
+          max by (logRegion, kind) (flink_taskmanager_job_task_operator_logRegion_kind_alarmLasting) > 0
+          or sum by (logRegion, kind) (increase(flink_taskmanager_job_task_operator_logRegion_kind_alarmsBegun[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'Far more items than usual have the anomaly {{ $labels.kind }} in {{ $labels.logRegion }}.'
+          runbook_url: docs/runbook.md#a-region-has-an-alarm
+
   # One operator of the analyzer exports these metrics. "max by" and "sum by" drop Flink's labels, which change with every restart.
   - name: foreshard-access-logs
     rules:

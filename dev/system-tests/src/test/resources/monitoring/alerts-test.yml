@@ -349,3 +349,52 @@ tests:
       - expr: count by (instance) (ALERTS{alertstate="firing", alertname=~"ForeshardProcessDown|ForeshardEtcdUnreachable"})
         eval_time: 25m
         exp_samples: [{labels: '{instance="a"}', value: 1}, {labels: '{instance="b"}', value: 1}, {labels: '{instance="cut-off"}', value: 1}]
+
+  - name: a region's alarm is reported from its beginning, through a restart of the job, and not at its end
+    interval: 1m
+    input_series:
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmLasting{logRegion="eu_west", kind="DROP", task_attempt_num="0"}'
+        values: '0x9 1x19 stale'
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmsBegun{logRegion="eu_west", kind="DROP", task_attempt_num="0"}'
+        values: '0x9 1x19 stale'
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmLasting{logRegion="eu_west", kind="DROP", task_attempt_num="1"}'
+        values: '_x30 1x29 0x20'
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmsBegun{logRegion="eu_west", kind="DROP", task_attempt_num="1"}'
+        values: '_x30 0x50'
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmLasting{logRegion="us_east", kind="SPIKE", task_attempt_num="1"}'
+        values: '_x30 0x50'
+    alert_rule_test:
+      - {eval_time: 9m, alertname: ForeshardRegionAlarm, exp_alerts: []}
+      - eval_time: 10m
+        alertname: ForeshardRegionAlarm
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: eu_west, kind: DROP}
+            exp_annotations:
+              summary: Far more items than usual have the anomaly DROP in eu_west.
+              runbook_url: docs/runbook.md#a-region-has-an-alarm
+      - eval_time: 59m
+        alertname: ForeshardRegionAlarm
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: eu_west, kind: DROP}
+            exp_annotations:
+              summary: Far more items than usual have the anomaly DROP in eu_west.
+              runbook_url: docs/runbook.md#a-region-has-an-alarm
+      - {eval_time: 60m, alertname: ForeshardRegionAlarm, exp_alerts: []}
+      - {eval_time: 62m, alertname: ForeshardRegionAlarm, exp_alerts: []}
+
+  - name: an alarm that begins and ends between two scrapes is reported
+    interval: 1m
+    input_series:
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmLasting{logRegion="us_east", kind="SPIKE", task_attempt_num="0"}'
+        values: '0x30'
+      - series: 'flink_taskmanager_job_task_operator_logRegion_kind_alarmsBegun{logRegion="us_east", kind="SPIKE", task_attempt_num="0"}'
+        values: '0x9 1x20'
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ForeshardRegionAlarm
+        exp_alerts:
+          - exp_labels: {severity: warning, logRegion: us_east, kind: SPIKE}
+            exp_annotations:
+              summary: Far more items than usual have the anomaly SPIKE in us_east.
+              runbook_url: docs/runbook.md#a-region-has-an-alarm
+      - {eval_time: 16m, alertname: ForeshardRegionAlarm, exp_alerts: []}

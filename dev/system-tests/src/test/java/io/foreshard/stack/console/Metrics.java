@@ -20,7 +20,7 @@ final class Metrics {
 
     private static final Path MONITORING = Path.of("../../distribution/src/main/monitoring");
     private static final Pattern NAME = Pattern.compile("\\b(foreshard|flink)_\\w+");
-    private static final Pattern LABEL = Pattern.compile("\\b(logRegion|reason)\\.[^.]+");
+    private static final Pattern LABEL = Pattern.compile("\\b(logRegion|reason|kind)\\.[^.]+");
 
     private Metrics() {}
 
