@@ -21,6 +21,7 @@ final class Pages {
             "chart.js",
             "console.css",
             "customer.js",
+            "demand.js",
             "dom.js",
             "flows.js",
             "format.js",

@@ -10,6 +10,8 @@ import io.foreshard.operations.TimeText;
 import io.foreshard.operations.actions.ActionResult;
 import io.foreshard.operations.actions.Author;
 import io.foreshard.operations.actions.Policy;
+import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.ScoreRanking;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.LiveMoves;
@@ -87,6 +89,16 @@ final class Routes {
                         },
                         SUBJECT,
                         ONLY_ITEM),
+                question(
+                        "anomalies",
+                        "Returns the latest anomalies of all customers, and the alarms of regions",
+                        AnomalyList.class,
+                        call -> operations.anomalies()),
+                question(
+                        "scores",
+                        "Returns the items with the highest mobility scores",
+                        ScoreRanking.class,
+                        call -> operations.scores()),
                 question(
                         "moves",
                         "Returns the moves that are under way or cooling down",

@@ -5,6 +5,7 @@
 
 import {get, token} from './api.js';
 import {customerPage} from './customer.js';
+import {anomaliesPage, scoresPage} from './demand.js';
 import {h, patch} from './dom.js';
 import {clock, sentence} from './format.js';
 import {movesPage} from './moves.js';
@@ -12,7 +13,10 @@ import {overviewPage} from './overview.js';
 import {customerAddress} from './parts.js';
 import {policiesPage} from './policies.js';
 
-const PAGES = new Map([['/', overviewPage], ['/moves', movesPage], ['/customer', customerPage], ['/policies', policiesPage]]);
+const PAGES = new Map([
+  ['/', overviewPage], ['/moves', movesPage], ['/scores', scoresPage], ['/anomalies', anomaliesPage],
+  ['/customer', customerPage], ['/policies', policiesPage],
+]);
 const HEARTBEAT_MILLIS = 2000;
 const HEARTBEAT_TIMEOUT_MILLIS = 8000;
 

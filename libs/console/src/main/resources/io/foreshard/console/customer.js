@@ -3,6 +3,7 @@
 import {actionButton, itemButtons} from './actions.js';
 import {followHistory, get} from './api.js';
 import {demandChart} from './chart.js';
+import {anomalyCards} from './demand.js';
 import {h} from './dom.js';
 import {clock, prose, rounded, sentence, visible} from './format.js';
 import {stateBadge} from './moves.js';
@@ -57,7 +58,7 @@ function searchPage() {
 }
 
 function explanationView(session, explanation, item, select) {
-  const {customer, items, moves} = explanation;
+  const {customer, items, moves, anomalies} = explanation;
   return [
     explanation.warnings.map(text => h('p', {class: 'callout warning'}, sentence(text))),
     h('div', {class: 'lead', 'data-key': 'lead'}, sentences(explanation.sentences)),
@@ -67,6 +68,8 @@ function explanationView(session, explanation, item, select) {
     items.length > 1 && card('Items', explanation.moreItems && `the ${items.length} busiest`, itemTable(session, items, item, select),
       explanation.moreItems && h('p', {class: 'soft small note'}, 'Search for ', id(`${customer}:ITEM`), ' to see another one.')),
     (explanation.exists || moves.length > 0) && card('Moves', null, moves.length === 0 ? empty('No move of this customer is known.') : pastMoves(session, moves)),
+    // During an upgrade, an executor that knows no anomalies may answer.
+    anomalies && (item || anomalies.total > 0) && anomalyCards(session, anomalies),
   ];
 }
 

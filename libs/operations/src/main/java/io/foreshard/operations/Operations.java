@@ -19,6 +19,9 @@ import io.foreshard.operations.actions.KnownPolicies;
 import io.foreshard.operations.actions.MoveActions;
 import io.foreshard.operations.actions.PauseActions;
 import io.foreshard.operations.actions.Policy;
+import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.DemandSurvey;
+import io.foreshard.operations.demand.ScoreRanking;
 import io.foreshard.operations.explain.CustomerSurvey;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.operations.kafka.JobQueries;
@@ -73,6 +76,9 @@ public final class Operations implements AutoCloseable {
     private final JobQueries queries;
     private final KnownPolicies policies;
     private final RecentFlows flows;
+    private final DemandSurvey demand;
+    private final Cached<AnomalyList> anomalies;
+    private final Cached<ScoreRanking> scores;
     private final Cached<Benefit> benefit;
     private final Cached<Status> status;
     private final Cached<Overview> overview;
@@ -83,6 +89,9 @@ public final class Operations implements AutoCloseable {
         this.queries = new JobQueries(servers, jobTimeout);
         this.policies = new KnownPolicies(servers);
         this.flows = new RecentFlows(servers);
+        this.demand = new DemandSurvey(servers);
+        this.anomalies = new Cached<>(SHARED_BRIEFLY, () -> demand.anomalies(Instant.now()));
+        this.scores = new Cached<>(SHARED_BRIEFLY, () -> demand.scores(Instant.now()));
         RecentLedger ledger = new RecentLedger(servers);
         this.benefit = new Cached<>(SHARED_LONGER, () -> ledger.read(Instant.now()));
         Cached<List<Status.Part>> jobs = new Cached<>(SHARED_LONGER, new JobHealth(servers, queries)::check);
@@ -108,7 +117,16 @@ public final class Operations implements AutoCloseable {
 
     /** @param item absent for all items of the customer */
     public Explanation explain(String customer, @Nullable String item) {
-        return guarded(() -> new CustomerSurvey(servers, threads, customer, item).explain(queries, policies));
+        return guarded(() -> new CustomerSurvey(servers, threads, customer, item).explain(queries, policies, demand));
+    }
+
+    /** Returns the latest anomalies of all customers, and the alarms of regions. */
+    public AnomalyList anomalies() {
+        return guarded(anomalies);
+    }
+
+    public ScoreRanking scores() {
+        return guarded(scores);
     }
 
     public History history(History.Filter filter) {

@@ -7,8 +7,12 @@ import io.foreshard.cli.KeyNotes;
 import io.foreshard.core.ItemId;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.demand.AnomalyList;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.runtime.VisibleText;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,6 +83,26 @@ public final class ExplainCommand extends DeploymentCommand {
                         .map(move -> HistoryCommand.timeOf(move) + "  " + move.customer() + ":" + move.item() + "  "
                                 + move.text())
                         .toList());
+        print(explanation.anomalies());
         printSection("This explanation is incomplete", explanation.warnings());
+    }
+
+    /** The oldest anomaly comes first, as the oldest move does. */
+    private void print(AnomalyList anomalies) {
+        List<String> lines = new ArrayList<>();
+        for (AnomalyList.Entry entry : anomalies.latest()) {
+            lines.add(0, Words.time(entry.time()) + "  " + entry.customer() + ":" + entry.item() + "  " + entry.text());
+        }
+        if (anomalies.total() > anomalies.latest().size()) {
+            lines.add("These are the latest of " + Words.number(anomalies.total()) + " since "
+                    + Words.time(anomalies.since()) + ".");
+        }
+        lines.addAll(anomalies.gaps());
+        printSection("Recent anomalies", lines);
+        printSection(
+                "Alarms of regions",
+                anomalies.alarms().stream()
+                        .map(alarm -> Words.time(alarm.since()) + "  " + alarm.text())
+                        .toList());
     }
 }

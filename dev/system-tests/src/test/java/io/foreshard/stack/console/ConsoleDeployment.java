@@ -28,7 +28,7 @@ final class ConsoleDeployment {
 
     static final Region HOME = new Region("us-east");
 
-    private static final Region FAR = new Region("eu-west");
+    static final Region FAR = new Region("eu-west");
     private static final int CLIENT_TIMEOUT_MILLIS = 120_000;
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final ObjectMapper JSON = new ObjectMapper();

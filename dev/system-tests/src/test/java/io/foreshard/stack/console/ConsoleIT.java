@@ -1,6 +1,8 @@
 package io.foreshard.stack.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.foreshard.stack.console.ConsoleDeployment.FAR;
+import static io.foreshard.stack.console.ConsoleDeployment.HOME;
 import static io.foreshard.stack.console.ConsolePages.act;
 import static io.foreshard.stack.console.ConsolePages.button;
 import static io.foreshard.stack.console.ConsolePages.card;
@@ -16,9 +18,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.HasTextOptions;
+import io.foreshard.operations.Servers;
 import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.RegionAlarm;
+import io.foreshard.schemas.codec.RecordKeys;
+import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
 import io.foreshard.stack.LocalStack;
+import io.foreshard.stack.firstuse.LoggedAccesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -93,6 +101,10 @@ class ConsoleIT {
         assertThat(card(page, "Access logs")).containsText("none yet");
         follow(page, "Moves");
         assertThat(card(page, "Open moves")).containsText("No move is under way");
+        follow(page, "Scores");
+        assertThat(card(page, "Highest mobility scores")).containsText("No item has a score");
+        follow(page, "Anomalies");
+        assertThat(card(page, "Recent anomalies")).containsText("The analyzer has reported no anomaly");
         follow(page, "Policies");
         assertThat(card(page, "In force")).containsText("There is no policy");
         search(page, "nobody");
@@ -214,6 +226,48 @@ class ConsoleIT {
 
     @Test
     @Order(7)
+    void anomaliesAndScoresAreListedUntilTheirCustomerIsErased() throws IOException {
+        deployment.write("<b>vera:cart");
+        deployment.write("<b>walt:cart");
+        try (LoggedAccesses accesses = new LoggedAccesses(stack.configuration().kafka(), HOME)) {
+            accesses.breakHabit("<b>vera", FAR, HOME);
+            accesses.breakHabit("<b>walt", HOME, FAR);
+        }
+        publishOutage();
+        Page scores = chromium.open(address + "#/scores");
+        assertThat(card(scores, "Highest mobility scores"))
+                .containsText(Pattern.compile("<b>vera:cart\\s*us-east\\s*eu-west"));
+        assertThat(scores.locator("main b")).hasCount(0);
+        Chromium.assertUsable(scores, "scores");
+        Page page = chromium.open(address + "#/anomalies");
+        assertThat(card(page, "Recent anomalies"))
+                .containsText(Pattern.compile("<b>walt:cart\\s*eu-west\\s*New region"));
+        assertThat(card(page, "Alarms of regions").locator(".badge")).hasText(new String[] {"Drop", "Lasting"});
+        assertThat(page.locator("main b")).hasCount(0);
+        Chromium.assertUsable(page, "anomalies");
+        follow(page, "<b>walt:cart");
+        assertThat(page.locator("h1")).hasText("<b>walt:cart");
+        assertThat(card(page, "Recent anomalies")).containsText("It had a first access from eu-west");
+        Chromium.assertUsable(page, "customer-with-anomaly");
+
+        deployment.foreshard("erase", "<b>vera", "--yes", "--timeout", "60");
+        deployment.foreshard("erase", "<b>walt", "--yes", "--timeout", "60");
+        assertThat(card(scores, "Highest mobility scores")).not().containsText("<b>");
+        follow(page, "Anomalies");
+        assertThat(card(page, "Recent anomalies")).containsText("The analyzer has reported no anomaly");
+    }
+
+    /** The analyzer itself raises no alarm of a region on its first day. */
+    private void publishOutage() {
+        long now = System.currentTimeMillis();
+        RegionAlarm alarm = new RegionAlarm("outage", FAR.name(), AnomalyKind.DROP, now, now, 40L, 1.5, 12.0, false);
+        try (Servers servers = new Servers(stack.configuration(), HOME)) {
+            servers.publish(Topic.REGION_ALARMS, RecordKeys.ofRegion(FAR.name()), RegionAlarm.class, List.of(alarm));
+        }
+    }
+
+    @Test
+    @Order(8)
     void thePagesKeepUpWithAThousandMoves() throws IOException {
         try (Jedis sidecar = deployment.sidecar();
                 Pipeline pipeline = sidecar.pipelined()) {
@@ -246,7 +300,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void everyMetricOfTheAlertsAndTheDashboardIsExported() throws Exception {
         // Some metrics appear with their first event.
         try (Jedis sidecar = deployment.sidecar()) {
@@ -262,7 +316,7 @@ class ConsoleIT {
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void thePageOutlivesItsExecutorAndSaysWhenTheLastOneIsGone() throws Exception {
         String first = servingExecutor();
         String second = first.equals("executor-1") ? "executor-2" : "executor-1";

@@ -1,6 +1,5 @@
 package io.foreshard.stack.firstuse;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +16,6 @@ import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
-import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Server;
 import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.stack.DirectStores;
@@ -30,7 +28,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,9 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -70,7 +64,7 @@ class OperatorQuestionsIT {
     private TemporaryFolder folder;
     private LocalStack stack;
     private Operator operator;
-    private KafkaProducer<byte[], byte[]> producer;
+    private LoggedAccesses accesses;
     private String controlCustomer;
 
     @BeforeAll
@@ -86,10 +80,7 @@ class OperatorQuestionsIT {
                 }),
                 Progress.SILENT);
         operator = new Operator(stack);
-        producer = new KafkaProducer<>(
-                new HashMap<String, Object>(stack.configuration().kafka().clientProperties(HOME)),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        accesses = new LoggedAccesses(stack.configuration().kafka(), HOME);
         controlCustomer = Stream.iterate(0, n -> n + 1)
                 .map(n -> "shop-" + n)
                 .filter(stack.configuration().controlGroup()::contains)
@@ -99,7 +90,7 @@ class OperatorQuestionsIT {
 
     @AfterAll
     void stop() {
-        producer.close();
+        accesses.close();
         stack.close();
         folder.close();
     }
@@ -314,7 +305,7 @@ class OperatorQuestionsIT {
     @Test
     @Order(10)
     void aDeadLetterIsAWarning() throws Exception {
-        send("no access at all");
+        accesses.send("no access at all");
         operator.status(answer -> answer.path("summary").asText().equals("Something needs attention: dead letters.")
                 && answer.findValues("rejected").toString().equals("[{}, {}, {\"UNKNOWN_ENCODING\":1}]"));
         assertContains(
@@ -370,7 +361,7 @@ class OperatorQuestionsIT {
             var unused = requireNonNull(direct.byPartition().get(home.partition()))
                     .apply(imported, home.epoch(), OperationId.of(UUID.randomUUID()), put);
         }
-        send("lena", ItemId.WHOLE_CUSTOMER, HOME);
+        accesses.send("lena", ItemId.WHOLE_CUSTOMER, HOME);
 
         operator.explain(
                 "lena", answer -> answer.at("/items/1/stay/code").asText().equals("WITH_CUSTOMER"));
@@ -427,9 +418,21 @@ class OperatorQuestionsIT {
         assertStays("elena", "BENEFIT", "is not expected to save that much", () -> {});
     }
 
-    /** The new planner reads old runs, which ask for Mia's move. With that idle timeout, her time stands still until a new run of hers comes. */
     @Test
     @Order(16)
+    void hasAnythingUnusualHappened() throws Exception {
+        create("vera");
+        accesses.breakHabit("vera", HOME, FAR);
+        operator.explain("vera", answer -> answer.at("/anomalies/total").asInt() > 0);
+        assertContains(operator.run(0, "explain", "vera"), "vera:cart  It had a first access from eu-west");
+
+        operator.run(0, "erase", "vera", "--yes", "--timeout", "60");
+        assertFalse(operator.run(3, "explain", "vera").contains("Recent anomalies"));
+    }
+
+    /** The new planner reads old runs, which ask for Mia's move. With that idle timeout, her time stands still until a new run of hers comes. */
+    @Test
+    @Order(17)
     void whyDoesItStayWhileThePlannerIsGoneCatchesUpOrOnlyAdvises() throws Exception {
         Duration catchUpBound = Duration.ofSeconds(10);
         Instant old = Instant.now().plus(catchUpBound);
@@ -491,17 +494,6 @@ class OperatorQuestionsIT {
     }
 
     private void send(String customer, Region from) {
-        send(customer, "cart", from);
-    }
-
-    private void send(String customer, String item, Region from) {
-        send("{\"customerId\":\"" + customer + "\",\"itemId\":\"" + item + "\",\"timestamp\":"
-                + System.currentTimeMillis() + ",\"region\":\"" + from + "\"}");
-    }
-
-    private void send(String line) {
-        var unused = producer.send(
-                new ProducerRecord<>(stack.configuration().kafka().name(Topic.ACCESS_LOGS), line.getBytes(UTF_8)));
-        producer.flush();
+        accesses.send(customer, "cart", from);
     }
 }

@@ -17,6 +17,8 @@ import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.operations.actions.KnownPolicies;
+import io.foreshard.operations.demand.AnomalyList;
+import io.foreshard.operations.demand.DemandSurvey;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.HistorySearch;
@@ -70,7 +72,7 @@ public final class CustomerSurvey {
         this.wantedItem = ItemId.WHOLE_CUSTOMER.equals(item) ? null : item;
     }
 
-    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies) {
+    public Explanation explain(JobQueries queries, KnownPolicies knownPolicies, DemandSurvey demand) {
         Answer<Map<ReportingJob, CustomerReport>> ofJobs = Answer.ask(threads, () -> queries.ask(customer, wantedItem));
         Answer<KnownPolicies.Content> ofPolicies = Answer.ask(threads, knownPolicies::read);
         PartitionId newItems = map.homeOfCustomer(customer).partition();
@@ -86,6 +88,7 @@ public final class CustomerSurvey {
                 .filter(job -> !known.containsKey(job))
                 .forEach(job -> warnings.add("The " + JobQueries.nameOf(job) + " " + queries.silence() + ".")));
         JobReports reports = new JobReports(answers.orElse(Map.of()));
+        Answer<AnomalyList> anomalies = Answer.ask(threads, () -> anomalies(demand, reports));
 
         // The jobs' items come first, since they are the ones in use.
         List<String> names = Stream.concat(reports.items().stream(), stored.stream())
@@ -133,7 +136,17 @@ public final class CustomerSurvey {
                 facts.stream().map(explainer::explain).toList(),
                 names.size() > MAX_ITEMS,
                 moves,
-                List.copyOf(warnings));
+                List.copyOf(warnings),
+                anomalies.get());
+    }
+
+    /** Programs take a warning for an incomplete explanation, which the lack of anomalies does not make it. */
+    private AnomalyList anomalies(DemandSurvey demand, JobReports reports) {
+        try {
+            return demand.anomaliesOf(customer, wantedItem, reports.trackedItems(), now);
+        } catch (RuntimeException e) {
+            return DemandSurvey.unreadAnomalies(e, now);
+        }
     }
 
     private String presence(PartitionId newItems) {

@@ -2,6 +2,7 @@ package io.foreshard.operations.explain;
 
 import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.Policy;
+import io.foreshard.operations.demand.AnomalyList;
 import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.PastMove;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param moreItems whether the customer has items that are not listed
  * @param moves the latest moves and failed attempts, the oldest first
  * @param warnings a sentence for each job or server that did not answer, so that the explanation is incomplete
+ * @param anomalies what could not be read of them is among their own gaps, and is no warning
  */
 public record Explanation(
         Instant time,
@@ -30,7 +32,8 @@ public record Explanation(
         List<Item> items,
         boolean moreItems,
         List<PastMove> moves,
-        List<String> warnings) {
+        List<String> warnings,
+        AnomalyList anomalies) {
 
     public Explanation {
         sentences = List.copyOf(sentences);

@@ -9,6 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the jobs have answered about one customer. A job that has not answered is missing. */
@@ -30,6 +32,11 @@ record JobReports(Map<ReportingJob, CustomerReport> byJob) {
         return Stream.concat(busiestFirst, standings().map(ItemStanding::getItemId))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the items that the analyzer has reported, and has therefore not forgotten. */
+    Set<String> trackedItems() {
+        return demands().map(ItemDemand::getItemId).collect(Collectors.toSet());
     }
 
     private static long accesses(ItemDemand demand) {

@@ -1,0 +1,104 @@
+package io.foreshard.operations.demand;
+
+import com.google.common.collect.Comparators;
+import io.foreshard.core.TimeScale;
+import io.foreshard.operations.Words;
+import io.foreshard.operations.kafka.TopicView;
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AnomalyKind;
+import io.foreshard.schemas.codec.EvidenceHeader;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An anomaly with what its Kafka record adds.
+ *
+ * @param evidence the event time that its figures cover; absent if the record does not say it
+ */
+record PublishedAnomaly(
+        AccessAnomaly anomaly, Instant published, @Nullable Duration evidence) {
+
+    String itemKey() {
+        return anomaly.getCustomerId() + ":" + anomaly.getItemId();
+    }
+
+    Instant eventTime() {
+        return Instant.ofEpochMilli(anomaly.getTimestamp());
+    }
+
+    /** An erasure from this time on covers the anomaly. */
+    Instant origin(TimeScale scale) {
+        return Comparators.min(scale.toClockTime(eventTime()), published);
+    }
+
+    AnomalyList.Entry describe(TimeScale scale) {
+        return new AnomalyList.Entry(
+                anomaly.getId(),
+                scale.toClockTime(eventTime()),
+                anomaly.getCustomerId(),
+                anomaly.getItemId(),
+                anomaly.getRegion(),
+                anomaly.getKind().name(),
+                evidence == null ? null : scale.toClockTime(eventTime().minus(evidence)),
+                anomaly.getObserved(),
+                anomaly.getExpected(),
+                anomaly.getLower(),
+                anomaly.getUpper(),
+                anomaly.getSeverity(),
+                anomaly.getPartOf(),
+                text());
+    }
+
+    private String text() {
+        String period = evidence == null || evidence.toSeconds() < 1 ? "" : " in " + Words.duration(evidence);
+        String observed = Words.count(Math.round(anomaly.getObserved()), "access") + period;
+        String interval =
+                Words.number(Math.round(anomaly.getLower())) + " to " + Words.number(Math.round(anomaly.getUpper()));
+        return "It had " + phrase(anomaly.getKind(), anomaly.getRegion()) + ": " + observed + ", where "
+                + mean(anomaly.getExpected()) + " (" + interval + ") were expected."
+                + (anomaly.getPartOf() == null ? "" : " This is part of an alarm of the region.");
+    }
+
+    /** A mean far below 1 must not look like 0. */
+    static String mean(double value) {
+        return value < 1 ? Words.significant(value) : Words.decimal(value);
+    }
+
+    /** Returns what an item with such an anomaly has had, such as "a spike from eu-west". */
+    static String phrase(AnomalyKind kind, String region) {
+        return switch (kind) {
+            case SPIKE -> "a spike from " + region;
+            case DROP -> "a drop from " + region;
+            case NEW_REGION -> "a first access from " + region;
+            case REGION_SHIFT -> "a shift to " + region;
+            case UNKNOWN -> "an anomaly in " + region;
+        };
+    }
+
+    /** Keeps the first record of each id. */
+    record FirstPerId() implements TopicView.Reduction<AccessAnomaly, PublishedAnomaly> {
+
+        @Override
+        public Optional<PublishedAnomaly> valueOf(AccessAnomaly anomaly, ConsumerRecord<byte[], byte[]> record) {
+            OptionalLong start = EvidenceHeader.read(record.headers());
+            Duration evidence = start.isPresent() && start.getAsLong() <= anomaly.getTimestamp()
+                    ? Duration.ofMillis(anomaly.getTimestamp() - start.getAsLong())
+                    : null;
+            return Optional.of(new PublishedAnomaly(anomaly, Instant.ofEpochMilli(record.timestamp()), evidence));
+        }
+
+        @Override
+        public String keyOf(PublishedAnomaly value) {
+            return value.anomaly.getId();
+        }
+
+        @Override
+        public boolean replaces(PublishedAnomaly added, PublishedAnomaly known) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.operations.demand;
+
+import org.jspecify.annotations.NullMarked;
