@@ -1,29 +1,33 @@
 package io.foreshard.core.anomaly;
 
 import io.foreshard.core.Region;
-import io.foreshard.core.forecast.PredictiveDistribution;
 
-/** What an alarm rests on. Immutable. */
-record Evidence(
-        Region region,
-        long sinceMillis,
-        long millis,
-        long windowEndMillis,
-        double observed,
-        PredictiveDistribution predicted) {
+/** The figures that an alarm rests on: a region's accesses in a period, and their expectation with its 95 % interval. Immutable. */
+record Evidence(long sinceMillis, double observed, double expected, double lower, double upper) {
 
-    Anomaly anomaly(AnomalyKind kind, double tail) {
+    static final double LOWER_PROBABILITY = 0.025;
+    static final double UPPER_PROBABILITY = 0.975;
+
+    /** Whether a reader would see an anomaly of this kind in the figures. */
+    boolean shows(AnomalyKind kind) {
+        return kind == AnomalyKind.DROP ? observed < lower : observed > upper;
+    }
+
+    /** Where and when an anomaly shows, in event time. */
+    record Occasion(Region region, long millis, long windowEndMillis) {}
+
+    Anomaly anomaly(AnomalyKind kind, Occasion occasion, double tail) {
         double severity = -Math.log10(Math.min(1, Math.max(tail, Double.MIN_NORMAL)));
         return new Anomaly(
-                region,
+                occasion.region(),
                 kind,
                 sinceMillis,
-                millis,
-                windowEndMillis,
+                occasion.millis(),
+                occasion.windowEndMillis(),
                 observed,
-                predicted.mean(),
-                predicted.quantile(0.025),
-                predicted.quantile(0.975),
+                expected,
+                lower,
+                upper,
                 Math.min(ItemAlarms.MAX_SEVERITY, Math.max(0, severity)));
     }
 }

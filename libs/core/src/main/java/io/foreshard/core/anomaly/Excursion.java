@@ -20,6 +20,16 @@ final class Excursion {
     private double value;
     private int level;
     private boolean reported;
+    private Hold hold = Hold.NONE;
+
+    /** Why an excursion that has passed its threshold is not reported yet. */
+    enum Hold {
+        NONE,
+        /** Its figures do not show it yet. */
+        FIGURES,
+        /** A weekly habit explains it so far. */
+        HABIT
+    }
 
     double value() {
         return value;
@@ -43,12 +53,32 @@ final class Excursion {
         reported = true;
     }
 
+    /** Whether it may still be reported, and so needs figures. */
+    boolean isPending() {
+        return value > 0 && !reported;
+    }
+
+    Hold hold() {
+        return hold;
+    }
+
+    void holdFor(Hold reason) {
+        hold = reason;
+    }
+
+    /** Drops the evidence that a habit explains. One step remains, so that the levels of this excursion are not counted again. */
+    void excuse() {
+        value = 1 / STEPS;
+        hold = Hold.HABIT;
+    }
+
     /** Adds evidence; at zero the excursion ends. */
     void add(double nats) {
         value = rounded(Math.max(0, Math.min(MAX, value + nats)));
         if (value == 0) {
             level = 0;
             reported = false;
+            hold = Hold.NONE;
         } else {
             level = Math.max(level, (int) Math.min(TailCounts.LEVELS, value));
         }
@@ -66,6 +96,19 @@ final class Excursion {
             out.bits(Math.round(value * STEPS), BITS);
             out.bits(level, LEVEL_BITS);
             out.flag(reported);
+        }
+    }
+
+    void writeHoldTo(PackedOutput out) {
+        out.flag(hold != Hold.NONE);
+        if (hold != Hold.NONE) {
+            out.flag(hold == Hold.HABIT);
+        }
+    }
+
+    void readHoldFrom(PackedInput in) {
+        if (in.flag()) {
+            hold = in.flag() ? Hold.HABIT : Hold.FIGURES;
         }
     }
 

@@ -1,14 +1,16 @@
 package io.foreshard.core.anomaly;
 
 import io.foreshard.core.Region;
+import io.foreshard.core.anomaly.Evidence.Occasion;
+import io.foreshard.core.anomaly.Excursion.Hold;
 import io.foreshard.core.forecast.ClosedWindow;
 import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedOutput;
 import io.foreshard.core.window.WindowSize;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reports the accesses of one item that its forecasts cannot explain, at a configured rate of false alarms. Holds no item's state.
@@ -20,7 +22,10 @@ import java.util.function.Supplier;
  * {@link AlarmBudget}. A spike is reported in the open window, as soon as the count suffices. A new region is reported when new regions of so
  * old items are rare enough.
  *
- * <p>The cost is O(regions) additions per access and O(regions) thresholds per window. {@code n} accesses together lead to the same alarms as {@code n} single ones.
+ * <p>An alarm waits until its figures ({@link CountSum}, {@link ShareSum}) lie outside their interval, and for as long as {@link WeeklyHabits} explain it.
+ *
+ * <p>The cost is O(regions) additions per access and O(regions) thresholds per window. {@code n} accesses together lead to the same alarms as {@code n} single ones,
+ * except that a spike beyond a habit may show a little sooner.
  */
 public final class ItemAlarms {
 
@@ -43,20 +48,37 @@ public final class ItemAlarms {
         this.minNewRegion = -Math.log(Math.max(Double.MIN_NORMAL, newRegionThreshold));
     }
 
+    /** The region of an item that is judged. Its forecast and its habits are asked for only when an alarm is near. */
+    public interface Subject {
+        ItemWatch item();
+
+        Region region();
+
+        AlarmCalibrator calibrator();
+
+        /** Returns the prediction for the open window. */
+        PredictiveDistribution next();
+
+        WeeklyHabits habits();
+
+        /** Whether a window follows a silence so long that its end was not judged. */
+        boolean followsLongSilence(long window);
+    }
+
     /** Judges a window of one region that was closed, or several empty ones. */
-    public void close(
-            ItemWatch item, Region region, ClosedWindow closed, AlarmCalibrator calibrator, List<Anomaly> alarms) {
-        RegionWatch watch = item.watch(region);
+    public void close(Subject subject, ClosedWindow closed, List<Anomaly> alarms) {
+        ItemWatch item = subject.item();
+        RegionWatch watch = item.watch(subject.region());
         Trial spikes = spikes(item, watch);
-        if (reports(spikes, watch, watch.rise, rise(watch, closed), closed.windows(), calibrator)) {
-            alarms.add(alarm(spikes, region, watch.rise, closed, calibrator));
+        if (addEvidence(spikes, watch, rise(watch, closed), closed, subject.calibrator())) {
+            judgeClosed(subject, spikes, watch, closed).ifPresent(alarms::add);
         }
         Trial drops = new Trial(AnomalyKind.DROP, spikes.stratum(), spikes.perWindow());
-        if (reports(drops, watch, watch.fall, fall(watch, closed), closed.windows(), calibrator)) {
-            alarms.add(alarm(drops, region, watch.fall, closed, calibrator));
+        if (addEvidence(drops, watch, fall(watch, closed), closed, subject.calibrator())) {
+            judgeClosed(subject, drops, watch, closed).ifPresent(alarms::add);
         }
         if (watch.isTested() && item.isExpecting()) {
-            calibrator.expose(shifts(item, watch), closed.windows());
+            subject.calibrator().expose(shifts(item, watch), closed.windows());
         }
         watch.weight = item.fading(closed.windows()) * watch.weight + closed.observed();
     }
@@ -79,27 +101,50 @@ public final class ItemAlarms {
                 : RateRatio.fall(closed.predicted()).of(closed.observed());
     }
 
-    /** Adds the evidence of so many windows; whether the excursion is to be reported. */
-    private static boolean reports(
-            Trial trial, RegionWatch watch, Excursion excursion, double nats, int windows, AlarmCalibrator calibrator) {
-        calibrator.expose(trial, windows);
+    /** Adds so many nats for each of the windows, and returns whether an alarm is due. */
+    private static boolean addEvidence(
+            Trial trial, RegionWatch watch, double nats, ClosedWindow closed, AlarmCalibrator calibrator) {
+        AnomalyKind kind = trial.kind();
+        Excursion excursion = watch.excursion(kind);
+        calibrator.expose(trial, closed.windows());
         if (nats == 0 && excursion.isOver()) {
             return false;
         }
         int before = excursion.level();
-        excursion.add(windows * nats);
+        excursion.add(closed.windows() * nats);
+        watch.keep(kind, excursion.isPending() ? watch.sum(kind).plus(closed) : CountSum.EMPTY);
         if (excursion.level() > before) {
-            calibrator.reach(trial.kind(), trial.stratum(), before, excursion.level());
-            watch.reached(trial.kind(), before, excursion.level());
+            calibrator.reach(kind, trial.stratum(), before, excursion.level());
+            watch.reached(kind, before, excursion.level());
         }
-        return trial.reports(excursion, before, calibrator);
+        return trial.isDue(excursion, before, calibrator);
     }
 
-    private Anomaly alarm(
-            Trial trial, Region region, Excursion excursion, ClosedWindow closed, AlarmCalibrator calibrator) {
+    private Optional<Anomaly> judgeClosed(Subject subject, Trial trial, RegionWatch watch, ClosedWindow closed) {
+        AnomalyKind kind = trial.kind();
+        Excursion excursion = watch.excursion(kind);
+        List<CountSum> periods = periodsThatShow(kind, watch.sum(kind), closed);
+        if (periods.isEmpty()) {
+            excursion.holdFor(Hold.FIGURES);
+            return Optional.empty();
+        }
+        watch.keep(kind, CountSum.EMPTY);
+        if (periods.stream().anyMatch(subject.habits()::explains)) {
+            excursion.excuse();
+            return Optional.empty();
+        }
+        trial.report(excursion, subject.calibrator());
         long end = windows.endOf(closed.window());
-        return new Evidence(region, end - windows.millis(), end, end, closed.observed(), closed.predicted())
-                .anomaly(trial.kind(), trial.tail(excursion.value(), calibrator));
+        double tail = trial.tail(excursion.value(), subject.calibrator());
+        return Optional.of(periods.get(0).evidence(windows).anomaly(kind, new Occasion(watch.region, end, end), tail));
+    }
+
+    /** The whole excursion comes first. Its busy hours may drown what a quiet one shows, so the latest window is tried alone too. */
+    private List<CountSum> periodsThatShow(AnomalyKind kind, CountSum whole, ClosedWindow latest) {
+        return Stream.of(whole, CountSum.EMPTY.plus(latest))
+                .distinct()
+                .filter(sum -> sum.evidence(windows).shows(kind))
+                .toList();
     }
 
     private Trial spikes(ItemWatch item, RegionWatch watch) {
@@ -140,80 +185,123 @@ public final class ItemAlarms {
     /**
      * Accesses of one region, counted together. Immutable.
      *
+     * @param firstMillis event time of the earliest
      * @param millis event time of the latest
      * @param count at least 1
      * @param accessesBefore of the item from everywhere
      * @param total of their window and region, with them
      * @param isOpen whether their window is the first that is not closed
      */
-    public record Accesses(Region region, long millis, long count, long accessesBefore, int total, boolean isOpen) {}
+    public record Accesses(
+            Region region, long firstMillis, long millis, long count, long accessesBefore, int total, boolean isOpen) {
 
-    /** Judges accesses; {@code next}, the prediction for the open window, is asked only when there is something to report. */
-    public List<Anomaly> access(
-            ItemWatch item, Accesses accesses, AlarmCalibrator calibrator, Supplier<PredictiveDistribution> next) {
+        boolean areFirstOfWindow() {
+            return total <= count;
+        }
+    }
+
+    /** Judges accesses from the subject's region. */
+    public List<Anomaly> access(Subject subject, Accesses accesses) {
+        ItemWatch item = subject.item();
         RegionWatch known = item.find(accesses.region());
         RegionWatch watch = known != null ? known : item.start(accesses.region());
         int before = watch.shift.level();
-        item.accessed(watch, accesses.count());
-        List<Anomaly> alarms = known == null ? newRegion(item, accesses, next) : List.of();
+        item.accessed(accesses);
+        List<Anomaly> alarms = known == null ? newRegion(item, accesses) : List.of();
+        endOldSpike(subject, watch, accesses);
         if (accesses.isOpen() && watch.maySpike(accesses.total())) {
-            alarms = spike(item, watch, accesses, calibrator, next, alarms);
+            alarms = joined(alarms, spike(subject, watch, accesses));
         }
         if (!item.isExpecting()) {
             return alarms;
         }
         Trial trial = shifts(item, watch);
+        AlarmCalibrator calibrator = subject.calibrator();
         if (known == null) {
             calibrator.expose(trial, 1);
         }
         calibrator.reach(trial.kind(), trial.stratum(), before, watch.shift.level());
         watch.reached(trial.kind(), before, watch.shift.level());
         // One access of a region that was never seen is reported as that.
-        if ((known != null || accesses.count() > 1) && trial.reports(watch.shift, before, calibrator)) {
-            double tail = trial.tail(watch.shift.value(), calibrator);
-            return with(alarms, evidence(accesses, accesses.total(), next).anomaly(AnomalyKind.REGION_SHIFT, tail));
-        }
-        return alarms;
+        boolean isFirst = known == null && accesses.count() == 1;
+        return !isFirst && !isExcused(watch, accesses) && trial.isDue(watch.shift, before, calibrator)
+                ? joined(alarms, shift(subject, trial, watch, accesses))
+                : alarms;
     }
 
-    private List<Anomaly> newRegion(ItemWatch item, Accesses accesses, Supplier<PredictiveDistribution> next) {
+    /** Windows that are not judged take no evidence away. Without this, one reported spike of a rarely used region would hide all later ones. */
+    private void endOldSpike(Subject subject, RegionWatch watch, Accesses accesses) {
+        if (watch.rise.isReported()
+                && accesses.areFirstOfWindow()
+                && subject.followsLongSilence(windows.indexOf(accesses.millis()))) {
+            watch.rise.add(-Excursion.MAX);
+        }
+    }
+
+    /** A visit may outlast its habit, so the first accesses of each window are judged again. */
+    private static boolean isExcused(RegionWatch watch, Accesses accesses) {
+        return watch.shift.hold() == Hold.HABIT && !accesses.areFirstOfWindow();
+    }
+
+    private List<Anomaly> shift(Subject subject, Trial trial, RegionWatch watch, Accesses accesses) {
+        Evidence evidence = watch.shifted().evidence();
+        if (!evidence.shows(trial.kind())) {
+            watch.shift.holdFor(Hold.FIGURES);
+            return List.of();
+        }
+        if (subject.habits().isVisit(windows.indexOf(accesses.millis()))) {
+            watch.shift.holdFor(Hold.HABIT);
+            return List.of();
+        }
+        trial.report(watch.shift, subject.calibrator());
+        double tail = trial.tail(watch.shift.value(), subject.calibrator());
+        return List.of(evidence.anomaly(trial.kind(), occasion(accesses), tail));
+    }
+
+    private List<Anomaly> newRegion(ItemWatch item, Accesses accesses) {
         double probability = 1.0 / (1 + accesses.accessesBefore());
         double nats = -Math.log(probability);
         if (accesses.accessesBefore() > 0) {
             item.appear((int) Math.min(TailCounts.LEVELS, nats));
         }
-        return nats > item.newRegionThreshold(minNewRegion)
-                ? List.of(evidence(accesses, 1, next).anomaly(AnomalyKind.NEW_REGION, probability))
-                : List.of();
-    }
-
-    private List<Anomaly> spike(
-            ItemWatch item,
-            RegionWatch watch,
-            Accesses accesses,
-            AlarmCalibrator calibrator,
-            Supplier<PredictiveDistribution> next,
-            List<Anomaly> alarms) {
-        double nats = watch.rise.value() + watch.riseOver(next.get()).of(accesses.total());
-        Trial trial = spikes(item, watch);
-        if (nats < trial.threshold(calibrator)) {
-            return alarms;
+        // The first access must lie outside its interval alone, however many were counted with it.
+        double share = item.countedShare(0, (double) accesses.accessesBefore());
+        if (nats <= item.newRegionThreshold(minNewRegion) || share >= Evidence.LOWER_PROBABILITY) {
+            return List.of();
         }
-        watch.rise.report();
-        calibrator.reported(AnomalyKind.SPIKE);
-        return with(
-                alarms,
-                evidence(accesses, accesses.total(), next).anomaly(AnomalyKind.SPIKE, trial.tail(nats, calibrator)));
+        ShareSum sum = ShareSum.EMPTY.plus(accesses.firstMillis(), accesses.count(), accesses.count(), share);
+        return List.of(sum.evidence().anomaly(AnomalyKind.NEW_REGION, occasion(accesses), probability));
     }
 
-    private Evidence evidence(Accesses accesses, double observed, Supplier<PredictiveDistribution> next) {
-        long end = windows.endOf(windows.indexOf(accesses.millis()));
-        return new Evidence(accesses.region(), end - windows.millis(), accesses.millis(), end, observed, next.get());
+    /** The count of the open window can only grow, so it is compared with the forecast of the whole window. */
+    private List<Anomaly> spike(Subject subject, RegionWatch watch, Accesses accesses) {
+        double nats = watch.rise.value() + watch.riseOver(subject.next()).of(accesses.total());
+        Trial trial = spikes(subject.item(), watch);
+        if (nats < trial.threshold(subject.calibrator())) {
+            return List.of();
+        }
+        ClosedWindow soFar = new ClosedWindow(windows.indexOf(accesses.millis()), 1, accesses.total(), subject.next());
+        List<CountSum> periods =
+                periodsThatShow(trial.kind(), watch.sum(trial.kind()).plus(soFar), soFar);
+        if (periods.isEmpty()) {
+            return List.of();
+        }
+        if (periods.stream().anyMatch(subject.habits()::explains)) {
+            watch.postponeSpike(accesses.total());
+            return List.of();
+        }
+        trial.report(watch.rise, subject.calibrator());
+        double tail = trial.tail(nats, subject.calibrator());
+        return List.of(periods.get(0).evidence(windows).anomaly(trial.kind(), occasion(accesses), tail));
     }
 
-    private static List<Anomaly> with(List<Anomaly> alarms, Anomaly alarm) {
-        List<Anomaly> more = new ArrayList<>(alarms);
-        more.add(alarm);
-        return more;
+    private Occasion occasion(Accesses accesses) {
+        return new Occasion(accesses.region(), accesses.millis(), windows.endOf(windows.indexOf(accesses.millis())));
+    }
+
+    private static List<Anomaly> joined(List<Anomaly> first, List<Anomaly> second) {
+        return first.isEmpty()
+                ? second
+                : Stream.concat(first.stream(), second.stream()).toList();
     }
 }

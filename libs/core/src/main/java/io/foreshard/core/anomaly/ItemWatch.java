@@ -76,13 +76,9 @@ public final class ItemWatch {
     }
 
     /** Adds accesses to the sums of evidence for shifts. */
-    void accessed(RegionWatch from, long count) {
+    void accessed(ItemAlarms.Accesses accesses) {
         for (RegionWatch watch : regions) {
-            if (watch == from) {
-                watch.accessedHere(count);
-            } else {
-                watch.accessedElsewhere(count);
-            }
+            watch.accessed(accesses);
         }
     }
 
@@ -153,8 +149,13 @@ public final class ItemWatch {
         }
     }
 
+    /** Returns the share {@code a} of a region that has sent so many of all accesses. */
+    double countedShare(double own, double all) {
+        return (own + CONCENTRATION / (regions.size() + 1)) / (all + CONCENTRATION);
+    }
+
     private double share(RegionWatch watch) {
-        double counted = (watch.weight + CONCENTRATION / (regions.size() + 1)) / (totalWeight + CONCENTRATION);
+        double counted = countedShare(watch.weight, totalWeight);
         double forecast = (watch.mean + FORECAST_WORTH * counted) / (totalMean + FORECAST_WORTH);
         return Math.max(counted, forecast);
     }
@@ -167,6 +168,16 @@ public final class ItemWatch {
             RegionWatch watch = find(region);
             (watch == null ? new RegionWatch(region) : watch).writeTo(out);
         }
+    }
+
+    /** Appends the figures of the alarms that are building up. Windows are stored relative to the item's first open one. */
+    public void writeFiguresTo(PackedOutput out, long openWindow) {
+        regions.forEach(watch -> watch.writeFiguresTo(out, openWindow));
+    }
+
+    /** Reads what {@link #writeFiguresTo} appended. Where stored state has no figures, they begin with the next access or window. */
+    public void readFiguresFrom(PackedInput in, long openWindow) {
+        regions.forEach(watch -> watch.readFiguresFrom(in, openWindow));
     }
 
     /** Reads what {@link #writeTo} appended. */

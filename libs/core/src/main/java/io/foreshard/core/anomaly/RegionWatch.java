@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What alarms keep of one item and region: the three sums of evidence, the region's weight in the item's accesses, and what was worked out
- * for the open window when the last one closed, so that an access costs a few additions. Not thread-safe. Packed into 6 to 13 bytes.
+ * for the open window when the last one closed, so that an access costs a few additions. Not thread-safe. Packed into 6 to 13 bytes,
+ * and about 10 more for the figures of each excursion that may still be reported.
  */
 final class RegionWatch {
 
@@ -33,6 +34,12 @@ final class RegionWatch {
     final Excursion rise = new Excursion();
     final Excursion fall = new Excursion();
     final Excursion shift = new Excursion();
+
+    /** The figures of the three excursions. */
+    private CountSum risen = CountSum.EMPTY;
+
+    private CountSum fallen = CountSum.EMPTY;
+    private ShareSum shifted = ShareSum.EMPTY;
 
     private final Restlessness counts = new Restlessness();
     private final Restlessness runs = new Restlessness();
@@ -124,14 +131,61 @@ final class RegionWatch {
         return gain > 0;
     }
 
-    void accessedHere(long count) {
-        shift.add(count * gain);
+    /** Adds accesses of the item, from whatever region, to the evidence for a shift to this one. */
+    void accessed(ItemAlarms.Accesses accesses) {
+        long count = accesses.count();
+        boolean here = region.equals(accesses.region());
+        if (here || shift.value() > 0) {
+            shift.add(count * (here ? gain : loss));
+            shifted = shift.isPending()
+                    ? shifted.plus(accesses.firstMillis(), count, here ? count : 0, share)
+                    : ShareSum.EMPTY;
+        }
     }
 
-    void accessedElsewhere(long count) {
-        if (shift.value() > 0) {
-            shift.add(count * loss);
+    ShareSum shifted() {
+        return shifted;
+    }
+
+    /** Returns the excursion of spikes or of drops. */
+    Excursion excursion(AnomalyKind kind) {
+        return kind == AnomalyKind.SPIKE ? rise : fall;
+    }
+
+    /** Returns the figures of spikes or of drops. */
+    CountSum sum(AnomalyKind kind) {
+        return kind == AnomalyKind.SPIKE ? risen : fallen;
+    }
+
+    void keep(AnomalyKind kind, CountSum sum) {
+        if (kind == AnomalyKind.SPIKE) {
+            risen = sum;
+        } else {
+            fallen = sum;
         }
+    }
+
+    /** Spares the accesses of a habit the look at the history, until the open window's count reaches the next power of two. */
+    void postponeSpike(int total) {
+        spikeFrom = (int) Math.min(MAX_COUNT, 2L * Integer.highestOneBit(total));
+    }
+
+    void writeFiguresTo(PackedOutput out, long openWindow) {
+        risen.writeTo(out, openWindow);
+        fallen.writeTo(out, openWindow);
+        shifted.writeTo(out);
+        rise.writeHoldTo(out);
+        fall.writeHoldTo(out);
+        shift.writeHoldTo(out);
+    }
+
+    void readFiguresFrom(PackedInput in, long openWindow) {
+        risen = CountSum.readFrom(in, openWindow);
+        fallen = CountSum.readFrom(in, openWindow);
+        shifted = ShareSum.readFrom(in);
+        rise.readHoldFrom(in);
+        fall.readHoldFrom(in);
+        shift.readHoldFrom(in);
     }
 
     void writeTo(PackedOutput out) {

@@ -17,23 +17,25 @@ record Trial(AnomalyKind kind, int stratum, double perWindow) {
     }
 
     /**
-     * Reports an excursion that got above the threshold just now. One that was above it before, when the item was in another stratum with a
+     * Whether an excursion got above the threshold just now, or was held back there. One that was above it before, when the item was in another stratum with a
      * higher threshold, has to reach a new level: else what is counted would not be what is reported.
      *
      * @param levelBefore that it had reached before the latest evidence
      */
-    boolean reports(Excursion excursion, int levelBefore, AlarmCalibrator calibrator) {
+    boolean isDue(Excursion excursion, int levelBefore, AlarmCalibrator calibrator) {
         if (excursion.isReported() || excursion.value() < MIN_EVIDENCE) {
             return false;
         }
         double threshold = threshold(calibrator);
-        boolean reports = excursion.value() >= threshold
-                && (levelBefore <= Math.floor(threshold) || excursion.level() > levelBefore);
-        if (reports) {
-            excursion.report();
-            calibrator.reported(kind);
-        }
-        return reports;
+        return excursion.value() >= threshold
+                && (levelBefore <= Math.floor(threshold)
+                        || excursion.level() > levelBefore
+                        || excursion.hold() != Excursion.Hold.NONE);
+    }
+
+    void report(Excursion excursion, AlarmCalibrator calibrator) {
+        excursion.report();
+        calibrator.reported(kind);
     }
 
     /** How probable so much evidence is, a tested window. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class DemandForecaster {
 
     /** Empty windows in a row that are scored; the rest only ages the state. */
-    static final int SCORED_EMPTY_WINDOWS = 48;
+    public static final int SCORED_EMPTY_WINDOWS = 48;
 
     /** So many outliers in a row are a new level, not an anomaly. */
     private static final int MAX_OUTLIERS_IN_ROW = 3;
@@ -46,6 +46,11 @@ public final class DemandForecaster {
         this.weeks = options.slotsPerDay() == 0
                 ? null
                 : new WeekProfile(options.slotsPerDay(), options.historyWindows(), clock);
+    }
+
+    /** Returns the wall clock of the region whose demand it forecasts. */
+    public LocalSlots clock() {
+        return clock;
     }
 
     /** A series that begins with this window. */

@@ -104,16 +104,15 @@ public final class ItemAnalyzer {
         boolean newItem = state.accesses == 0;
         List<RunChange> runs = state.runs.add(accesses);
         List<Anomaly> anomalies = alarms.access(
-                state.watch,
+                subject(state, region, series, population),
                 new ItemAlarms.Accesses(
                         region,
+                        accesses.firstMillis(),
                         accesses.lastMillis(),
                         accesses.count(),
                         state.accesses,
                         series.history().total(window),
-                        window == series.nextWindow()),
-                population.alarms(),
-                () -> forecaster(region).next(series));
+                        window == series.nextWindow()));
         state.accesses += accesses.count();
         return new AccessFacts(newItem, false, runs, anomalies);
     }
@@ -197,13 +196,18 @@ public final class ItemAnalyzer {
             PopulationProfile population,
             List<Anomaly> anomalies) {
         long begin = series.nextWindow() - series.closedWindows();
+        JudgedRegion subject = subject(state, region, series, population);
         forecaster(region).closeReported(series, upToWindow, closed -> {
             for (int i = closed.windows() - 1; i >= 0; i--) {
                 population.observe(closed.window() - i - begin, closed.observed());
             }
-            alarms.close(state.watch, region, closed, population.alarms(), anomalies);
+            alarms.close(subject, closed, anomalies);
             return outliers.contain(closed);
         });
+    }
+
+    private JudgedRegion subject(ItemState state, Region region, DemandSeries series, PopulationProfile population) {
+        return new JudgedRegion(state, region, series, forecaster(region), population.alarms());
     }
 
     private ItemAlarms.Outlook outlook(ItemState state, Region region) {

@@ -18,7 +18,10 @@ import java.util.stream.LongStream;
  */
 public final class ItemState {
 
-    private static final int VERSION = 4;
+    private static final int VERSION = 5;
+
+    /** The version of release 0.4. */
+    private static final int WITHOUT_FIGURES = 4;
 
     /** The version of release 0.3. */
     private static final int WITHOUT_BUFFER = 3;
@@ -130,6 +133,7 @@ public final class ItemState {
         });
         watch.writeTo(out, series.keySet());
         price.writeTo(out);
+        firstOpenWindow().ifPresent(open -> watch.writeFiguresTo(out, open));
         return out.toByteArray();
     }
 
@@ -155,6 +159,9 @@ public final class ItemState {
         state.watch = ItemWatch.readFrom(in, state.series.keySet());
         if (version > WITHOUT_PRICE) {
             state.price.readFrom(in);
+        }
+        if (version > WITHOUT_FIGURES) {
+            state.firstOpenWindow().ifPresent(open -> state.watch.readFiguresFrom(in, open));
         }
         return state;
     }

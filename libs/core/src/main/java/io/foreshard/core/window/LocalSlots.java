@@ -32,6 +32,10 @@ public final class LocalSlots {
         return new LocalSlots(ZoneOffset.UTC, windows);
     }
 
+    public WindowSize windows() {
+        return windows;
+    }
+
     /** Whether the clocks are never changed. */
     public boolean isFixed() {
         return fixed;

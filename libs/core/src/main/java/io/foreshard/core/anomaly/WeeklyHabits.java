@@ -1,0 +1,148 @@
+package io.foreshard.core.anomaly;
+
+import io.foreshard.core.window.LocalSlots;
+import io.foreshard.core.window.RegionHistory;
+import io.foreshard.core.window.WindowSize;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Finds out whether a region of an item did the same at this time in most earlier weeks, and in two at least. The forecasts of the next window know
+ * the day but hardly the week, so a weekly trip or a quiet weekend surprises them each time.
+ *
+ * <p>It only reads the item's histories, and is made when an alarm is about to be raised. A question costs O(windows of all histories) at most.
+ * Not thread-safe.
+ */
+public final class WeeklyHabits {
+
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+    private static final int DAYS_PER_WEEK = 7;
+    private static final int MIN_WEEKS = 2;
+
+    /** Older weeks have no vote, so that a long history does not delay a new habit. */
+    private static final int MAX_WEEKS = 5;
+
+    /** People are not punctual, and do not use an item in every hour of a visit. */
+    private static final Duration VISIT_TOLERANCE = Duration.ofHours(4);
+
+    /** A visited region has at least this share during the visit, and at most the next one in the week around it. */
+    private static final double MIN_SHARE_OF_VISIT = 0.75;
+
+    private static final double MAX_SHARE_OF_WEEK = 0.6;
+
+    /** A visit explains up to so many times the accesses of the item's busiest window. */
+    private static final int MAX_GROWTH_ON_VISIT = 3;
+
+    /** The history keeps an outlier only up to about this quantile of its forecast, which differs from week to week by up to the factor. */
+    private static final double CLIP_PROBABILITY = 0.999;
+
+    private static final double CLIP_TOLERANCE = 1.5;
+
+    private final RegionHistory own;
+    private final List<RegionHistory> all;
+    private final LocalSlots clock;
+    private final WindowSize windows;
+
+    /**
+     * @param own the history of the region in question
+     * @param all the histories of all the item's regions, that one included
+     * @param clock the region's wall clock
+     */
+    public WeeklyHabits(RegionHistory own, List<RegionHistory> all, LocalSlots clock) {
+        this.own = own;
+        this.all = all;
+        this.clock = clock;
+        this.windows = clock.windows();
+    }
+
+    /** Whether the item usually visits the region around this time of the week. Weeks in which it was not used then have no vote. */
+    boolean isVisit(long window) {
+        long reach = VISIT_TOLERANCE.toMillis() / windows.millis();
+        List<Long> used = earlierWeeks(window).stream()
+                .filter(then -> sumOfAll(then - reach, then + reach + 1) > 0)
+                .toList();
+        return holdsForMost(used, then -> wasVisit(then, reach));
+    }
+
+    private boolean wasVisit(long window, long reach) {
+        long halfWeek = DAYS_PER_WEEK * DAY_MILLIS / 2 / windows.millis();
+        double around = Math.max(share(window - reach, window + 1), share(window, window + reach + 1));
+        return around >= MIN_SHARE_OF_VISIT && share(window - halfWeek, window + halfWeek) <= MAX_SHARE_OF_WEEK;
+    }
+
+    /** Whether a count above or below its forecast is usual at this time of the week. */
+    boolean explains(CountSum count) {
+        if (count.windows() * windows.millis() > DAYS_PER_WEEK * DAY_MILLIS) {
+            return false; // the period would be compared with a part of itself
+        }
+        if (count.observed() > count.mean() && isVisit(count.to() - 1)) {
+            return hadWindowWith((double) count.observed() / count.windows() / MAX_GROWTH_ON_VISIT, count.from());
+        }
+        return holdsForMost(earlierWeeks(count.from()), then -> wasAlike(count, then))
+                || (count.observed() > count.mean() && isClippedPeak(count));
+    }
+
+    /** Whether the period from an earlier window on was nearer to the observed count than to the forecast, by ratio. */
+    private boolean wasAlike(CountSum count, long from) {
+        double middle = Math.sqrt((count.observed() + 1) * (count.mean() + 1)) - 1;
+        long then = sum(own, from, from + count.windows());
+        return count.observed() > count.mean() ? then > middle : then < middle;
+    }
+
+    /** The history has lost the height of a short peak. It still shows that this weekday lay above the interval, and that the others did not. */
+    private boolean isClippedPeak(CountSum count) {
+        double upper = count.predicted().quantile(Evidence.UPPER_PROBABILITY);
+        double ceiling = CLIP_TOLERANCE * count.predicted().quantile(CLIP_PROBABILITY);
+        LongPredicate wasClipped = from -> {
+            long then = sum(own, from, from + count.windows());
+            return then > upper && then <= ceiling;
+        };
+        return holdsForMost(earlierWeeks(count.from()), wasClipped)
+                && !holdsForMost(daysBefore(count.from(), IntStream.range(1, DAYS_PER_WEEK)), wasClipped);
+    }
+
+    private boolean hadWindowWith(double accesses, long before) {
+        return all.stream()
+                .anyMatch(history -> IntStream.range(0, history.activeWindows())
+                        .anyMatch(i -> history.activeWindow(i) < before && history.activeTotal(i) >= accesses));
+    }
+
+    private static boolean holdsForMost(List<Long> earlier, LongPredicate test) {
+        long votes = earlier.stream().filter(test::test).count();
+        return votes >= MIN_WEEKS && 2 * votes > earlier.size();
+    }
+
+    private List<Long> earlierWeeks(long window) {
+        return daysBefore(window, IntStream.rangeClosed(1, MAX_WEEKS).map(weeks -> weeks * DAYS_PER_WEEK));
+    }
+
+    /** Returns the windows at the same time of the wall clock so many days earlier, as far as the item is known. */
+    private List<Long> daysBefore(long window, IntStream days) {
+        long first = all.stream().mapToLong(RegionHistory::firstWindow).min().orElse(window);
+        long known = Math.max(first, own.newestWindow() - own.capacity() + 1);
+        return days.mapToObj(count -> windows.indexOf(windows.startOf(window) - count * DAY_MILLIS))
+                .map(then -> then + clock.putForward(then, window))
+                .filter(then -> then >= known)
+                .distinct()
+                .toList();
+    }
+
+    private double share(long from, long to) {
+        return (double) sum(own, from, to) / Math.max(1, sumOfAll(from, to));
+    }
+
+    private long sumOfAll(long from, long to) {
+        return all.stream().mapToLong(history -> sum(history, from, to)).sum();
+    }
+
+    /** A window that was clipped to nothing has held one access at least. */
+    private static long sum(RegionHistory history, long from, long to) {
+        long sum = 0;
+        for (long window = history.nextActive(from); window < to; window = history.nextActive(window + 1)) {
+            sum += Math.max(1, history.total(window));
+        }
+        return sum;
+    }
+}

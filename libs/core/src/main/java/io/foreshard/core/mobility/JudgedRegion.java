@@ -1,0 +1,39 @@
+package io.foreshard.core.mobility;
+
+import io.foreshard.core.Region;
+import io.foreshard.core.anomaly.AlarmCalibrator;
+import io.foreshard.core.anomaly.ItemAlarms;
+import io.foreshard.core.anomaly.ItemWatch;
+import io.foreshard.core.anomaly.WeeklyHabits;
+import io.foreshard.core.forecast.DemandForecaster;
+import io.foreshard.core.forecast.DemandSeries;
+import io.foreshard.core.forecast.PredictiveDistribution;
+
+/** Shows one region of an item's state to the alarms. Not thread-safe. */
+record JudgedRegion(
+        ItemState state, Region region, DemandSeries series, DemandForecaster forecaster, AlarmCalibrator calibrator)
+        implements ItemAlarms.Subject {
+
+    @Override
+    public ItemWatch item() {
+        return state.watch;
+    }
+
+    @Override
+    public PredictiveDistribution next() {
+        return forecaster.next(series);
+    }
+
+    @Override
+    public boolean followsLongSilence(long window) {
+        return series.history().lastActiveBefore(window) < window - 1 - DemandForecaster.SCORED_EMPTY_WINDOWS;
+    }
+
+    @Override
+    public WeeklyHabits habits() {
+        return new WeeklyHabits(
+                series.history(),
+                state.series.values().stream().map(DemandSeries::history).toList(),
+                forecaster.clock());
+    }
+}
