@@ -37,6 +37,7 @@ class TableCommandsIT {
     private TestServers servers;
     private ForeshardConfiguration configuration;
     private Path file;
+    private Path strictFile;
 
     @BeforeAll
     void start() throws Exception {
@@ -47,6 +48,8 @@ class TableCommandsIT {
         configuration = document.toConfiguration(Map.of());
         file = servers.folder.resolve("foreshard.yaml");
         document.write(file);
+        strictFile = servers.folder.resolve("strict.yaml");
+        document.set("tables.shop.strict", true).write(strictFile);
         Outcome init = run("init");
         assertEquals(0, init.code(), init.out() + init.err());
     }
@@ -92,6 +95,7 @@ class TableCommandsIT {
         assertEquals(1, run("tables", "check", "shop").code(), "one partition has no fence");
         assertEquals(0, run("tables", "install", "shop").code());
         assertTrue(run("tables", "sequences", "shop").out().startsWith("ok      us-1: sequence orders_id_seq"));
+        assertThatBlocksGetRanges();
         sql(servers.us, "INSERT INTO customers VALUES (7, 'Cy'), (43, 'Bo')");
         Outcome twice = run("adopt", "shop", "--partition", "eu-1");
         assertTrue(twice.err().contains("with rows in two partitions: 43;"), twice.err());
@@ -174,6 +178,22 @@ class TableCommandsIT {
         } finally {
             sql(servers.eu, "ALTER TABLE purchases RENAME TO orders");
         }
+    }
+
+    private void assertThatBlocksGetRanges() throws SQLException {
+        sql(servers.eu, "CREATE SEQUENCE public.ids INCREMENT 20; SELECT setval('ids', 1000)");
+        sql(servers.us, "CREATE SEQUENCE public.ids INCREMENT 20; SELECT setval('ids', 21)");
+        Outcome warned = run("tables", "check", "shop");
+        assertEquals(0, warned.code(), warned.out());
+        assertTrue(warned.out().contains("with --ranges"), warned.out());
+        assertEquals(0, Outcome.of(strictFile, "tables", "install", "shop").code());
+        assertEquals(1, Outcome.of(strictFile, "tables", "check", "shop").code());
+        assertEquals(
+                2, run("tables", "sequences", "shop", "--ranges", "--step", "4").code());
+        String parted = run("tables", "sequences", "shop", "--ranges").out();
+        assertTrue(parted.contains("us-1: sequence ids keeps its step of 20"), parted);
+        assertEquals(0, Outcome.of(strictFile, "tables", "check", "shop").code());
+        assertEquals(0, run("tables", "install", "shop").code());
     }
 
     private void assertThatAnInstallationOutlastsATransaction() throws Exception {

@@ -9,15 +9,17 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.tables.Finding;
 import io.foreshard.partitions.tables.SequenceSeparation;
+import io.foreshard.partitions.tables.SequenceWarnings;
 import io.foreshard.partitions.tables.TableGroupCheck;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -52,10 +54,11 @@ abstract class OwnerCommand extends DeploymentCommand {
         return group;
     }
 
-    /** Separates the sequences that collide, or only prints the statements, and warns of those that it has to leave. */
-    void separateSequences(OptionalInt step, boolean dryRun) {
+    /** Separates the sequences as the planner says, or only prints the statements, and warns of what remains. */
+    void separateSequences(
+            Function<Map<PartitionId, TableGroupInstallation>, List<SequenceSeparation>> planner, boolean dryRun) {
         withPartitions(partitions -> {
-            List<SequenceSeparation> plan = SequenceSeparation.plan(partitions, step);
+            List<SequenceSeparation> plan = planner.apply(partitions);
             plan.forEach(OwnerCommand::requireRoom);
             for (SequenceSeparation separation : plan) {
                 if (dryRun) {
@@ -74,9 +77,7 @@ abstract class OwnerCommand extends DeploymentCommand {
 
     private void printSequenceWarnings(
             Map<PartitionId, TableGroupInstallation> partitions, boolean isUnchanged, String prefix) {
-        TableGroupCheck check = new TableGroupCheck();
-        partitions.forEach(check::add);
-        List<Finding> warnings = check.sequenceWarnings();
+        List<Finding> warnings = SequenceWarnings.of(partitions);
         warnings.forEach(
                 one -> out().println(VisibleText.of(prefix + "WARNING " + one.problem() + "; " + one.remedy())));
         if (isUnchanged && warnings.isEmpty()) {
@@ -86,29 +87,28 @@ abstract class OwnerCommand extends DeploymentCommand {
 
     private static void requireRoom(SequenceSeparation separation) {
         if (separation.numbersLeft() == 0) {
-            throw new CommandFailure("nothing was changed: sequence " + separation.sequence() + " has no numbers above "
-                    + separation.floor() + " in some partition; let it count upwards, as a bigint without a MAXVALUE");
+            throw new CommandFailure(
+                    "nothing was changed: sequence " + separation.sequence()
+                            + " has too few numbers left for all partitions; make it and its columns bigint, without a MAXVALUE");
         }
     }
 
     private void separate(SequenceSeparation separation, Map<PartitionId, TableGroupInstallation> partitions) {
         separation.apply(partitions);
+        String where =
+                separation.statements().keySet().stream().map(PartitionId::name).collect(Collectors.joining(", "));
         out().printf(
-                        "ok      %s: sequence %s counts in steps of %d from above %,d, which leaves %,d numbers%n",
-                        separation.remainders().keySet().stream()
-                                .map(PartitionId::name)
-                                .collect(Collectors.joining(", ")),
-                        VisibleText.of(separation.sequence()),
-                        separation.step(),
-                        separation.floor(),
-                        separation.numbersLeft());
+                        "ok      %s: sequence %s %s, which leaves %,d numbers%n",
+                        where, VisibleText.of(separation.sequence()), separation.effect(), separation.numbersLeft());
+        if (separation.isScarce()) {
+            out().println("        if you need more, make the sequence and its columns bigint");
+        }
     }
 
     /** Prints all findings, and whether none of them blocks. */
     boolean check() {
-        TableGroupCheck check = new TableGroupCheck();
-        forEachPartition(check::add);
-        Map<Finding, List<PartitionId>> findings = check.findings();
+        Map<Finding, List<PartitionId>> findings = new TreeMap<>();
+        withPartitions(partitions -> findings.putAll(new TableGroupCheck(partitions).findings()));
         findings.forEach((finding, partitions) -> {
             String where = partitions.stream().map(PartitionId::name).collect(Collectors.joining(", "));
             out().printf("%-8s%s: %s%n", finding.severity(), where, finding.problem());

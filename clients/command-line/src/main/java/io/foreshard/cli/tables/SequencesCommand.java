@@ -17,15 +17,30 @@ final class SequencesCommand extends OwnerCommand {
             paramLabel = "N",
             description =
                     "Increment, and so the number of partitions that there is room for; default: the present one if that is enough, otherwise "
-                            + SequenceSeparation.DEFAULT_STEP)
+                            + SequenceSeparation.DEFAULT_STEP
+                            + ", or less if the type of the column has few numbers left")
     private @Nullable Integer step;
+
+    @Option(
+            names = "--ranges",
+            description =
+                    "Gives each partition a range and keeps the increment; also changes sequences that may give blocks of ids and differ only in their remainders")
+    private boolean ranges;
 
     @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")
     private boolean dryRun;
 
     @Override
     protected int run() {
-        separateSequences(step == null ? OptionalInt.empty() : OptionalInt.of(step), dryRun);
+        if (ranges && step != null) {
+            throw wrongUse("--ranges keeps the increment, so it cannot be combined with --step");
+        }
+        OptionalInt wantedStep = step == null ? OptionalInt.empty() : OptionalInt.of(step);
+        separateSequences(
+                partitions -> ranges
+                        ? SequenceSeparation.planRanges(partitions)
+                        : SequenceSeparation.plan(partitions, wantedStep),
+                dryRun);
         return 0;
     }
 }

@@ -107,10 +107,19 @@ public final class TableOwner {
 
     private static String describe(SequenceCatchUp.Outcome outcome) {
         String subject = outcome.partition() + ": sequence " + VisibleText.of(outcome.sequence());
-        return outcome.above().isPresent()
-                ? subject + " continues above " + Words.number(outcome.above().getAsLong())
-                : "WARNING " + subject
-                        + " has a range of its own or no room; set it above the highest of its numbers in any partition";
+        String past = (outcome.ascends() ? "above " : "below ") + Words.number(outcome.after());
+        return switch (outcome.safety()) {
+            case ADVANCED -> subject + " continues " + past;
+            case OVERLAPPING ->
+                "WARNING " + subject + " continues " + past
+                        + ", but another partition can give the same ids; run foreshard tables sequences";
+            case UNVERIFIED ->
+                "WARNING " + subject + " continues " + past
+                        + ", but no index shows its ids; set it past the highest id of its range in any partition";
+            case EXHAUSTED ->
+                "WARNING " + subject + " has no room " + past
+                        + " and is unchanged; give it a new range, or make it and its columns bigint";
+        };
     }
 
     /** What another group lists was not forgotten, although it may have the same key column. A schema that holds only other groups is theirs to classify. */

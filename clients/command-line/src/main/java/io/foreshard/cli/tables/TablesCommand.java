@@ -13,6 +13,8 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.tables.SequenceSeparation;
+import io.foreshard.partitions.tables.SequenceWarnings;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.VisibleText;
@@ -73,10 +75,20 @@ public final class TablesCommand extends CommandGroup {
                     }
                 });
                 if (anywhere && clear.get()) {
-                    clear.set(compare(partitions));
+                    clear.set(compare(partitions) && checkSequences(partitions));
                 }
             });
             return clear.get() ? 0 : 1;
+        }
+
+        /** Returns whether the sequences pass. Only a strict group fails for them, because earlier releases exit with 0 after the warning. */
+        private boolean checkSequences(Map<PartitionId, TableGroupInstallation> partitions) {
+            List<String> names = group(deployment.configuration(), groupName()).strict()
+                    ? SequenceWarnings.unseparated(partitions)
+                    : List.of();
+            names.forEach(name -> out().println("BLOCKS  the group is strict, and sequence " + VisibleText.of(name)
+                    + " may give an id twice; see its warning"));
+            return names.isEmpty();
         }
 
         /** Prints what the proof of a move would find between the first partition and each other one, and returns whether that is nothing. */
@@ -157,7 +169,7 @@ public final class TablesCommand extends CommandGroup {
                 out().println("running " + id + ": " + VisibleText.of(statement));
                 out().flush();
             }));
-            separateSequences(OptionalInt.empty(), false);
+            separateSequences(partitions -> SequenceSeparation.plan(partitions, OptionalInt.empty()), false);
             installEverywhere(false);
             new GroupAdoption(deployment, groupName(), out()).adoptAt(home.name());
             return 0;

@@ -23,9 +23,9 @@ final class Scripts {
             $$;
             """;
 
-    /** These two queries also run before anything is installed. */
-    private static final String COUNTERS_AND_TIME_ZONE = """
-            CREATE OR REPLACE FUNCTION foreshard_tables.counters(jsonb) RETURNS TABLE (sequence oid, relation oid, number integer)
+    /** Makes a function of a query that also runs before anything is installed, from its name, its columns and its text. */
+    private static final String QUERY_FUNCTION = """
+            CREATE OR REPLACE FUNCTION foreshard_tables.%s(jsonb) RETURNS TABLE (%s)
             LANGUAGE plpgsql STABLE SET jit = off SET plan_cache_mode = force_generic_plan AS $$
             #variable_conflict use_column
             BEGIN
@@ -33,6 +33,9 @@ final class Scripts {
             %s;
             END
             $$;
+            """;
+
+    private static final String TIME_ZONE = """
             CREATE OR REPLACE FUNCTION foreshard_tables.time_zone() RETURNS text LANGUAGE sql STABLE AS $$
             %s
             $$;
@@ -86,16 +89,40 @@ final class Scripts {
                         "customers",
                         "previous")
                 .map(name -> resource(name + ".sql"))
-                .collect(Collectors.joining(
-                        "\n",
-                        OBSTACLES.formatted(resource("obstacles.sql"))
-                                + COUNTERS_AND_TIME_ZONE.formatted(resource("counters.sql"), resource("time-zone.sql")),
-                        "\n"));
+                .collect(Collectors.joining("\n", queryFunctions(), "\n"));
+    }
+
+    private static String queryFunctions() {
+        return OBSTACLES.formatted(resource("obstacles.sql"))
+                + QUERY_FUNCTION.formatted(
+                        "counters", "sequence oid, relation oid, number integer", resource("counters.sql"))
+                + QUERY_FUNCTION.formatted(
+                        "sequence_definitions",
+                        "name text, definition jsonb, position_query text",
+                        onCounters("sequence-definitions.sql"))
+                + QUERY_FUNCTION.formatted(
+                        "sequence_rule",
+                        "name text, verdict text, block_use text, is_copy boolean, follows boolean, boundary bigint",
+                        resource("sequence-rule.sql"))
+                + TIME_ZONE.formatted(resource("time-zone.sql"));
     }
 
     /** A query whose one parameter is a JSON object, with that object in its place. */
     static String query(String name, String json) {
-        return resource(name).replace("$1", literal(json) + "::jsonb");
+        return withParameter(resource(name), json);
+    }
+
+    /** The same for a query that reads the result of {@code counters.sql} under the name {@code fed}. */
+    static String queryOnCounters(String name, String json) {
+        return withParameter(onCounters(name), json);
+    }
+
+    private static String onCounters(String name) {
+        return "WITH RECURSIVE fed AS MATERIALIZED (" + resource("counters.sql") + ")\n" + resource(name);
+    }
+
+    private static String withParameter(String query, String json) {
+        return query.replace("$1", literal(json) + "::jsonb");
     }
 
     static String literal(String text) {

@@ -1,65 +1,112 @@
 package io.foreshard.partitions.tables;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.math.LongMath;
-import java.util.Collection;
+import io.foreshard.core.PartitionId;
+import java.util.List;
 
 /**
- * A sequence in one partition. Immutable.
+ * A sequence in one partition. All numbers of a descending sequence are negated here, so that every sequence counts upwards; {@link #signed} converts
+ * in both directions. Immutable.
  *
- * @param last the number that it gave last, or its first one if it is unused
- * @param highest the highest number that it gave or that an indexed column of it holds, including rows from other partitions
- * @param isFree whether it fills no column, so that the application or a function calls it
+ * @param facts its definition and position, as {@code sequence-rule.sql} takes them
+ * @param columns those that hold its numbers
  */
-record Sequence(
-        String name,
-        long start,
-        long increment,
-        long min,
-        long max,
-        long last,
-        boolean used,
-        long highest,
-        boolean isFree) {
+record Sequence(PartitionId partition, String name, JsonNode facts, List<IdColumn> columns) {
 
-    /** Sequences that start this far apart are taken for ranges that were handed out on purpose. */
-    static final double SEPARATE_RANGES = 1e8;
+    /**
+     * @param max the highest number of its type
+     * @param isGuess whether the application may as well fill it from elsewhere
+     * @param isSearchable whether this role can read all its values from an index
+     */
+    record IdColumn(String table, String name, long max, boolean isGuess, boolean isSearchable) {}
 
-    Sequence(String name, long start, long increment, long min, long max, long last, boolean used, long highest) {
-        this(name, start, increment, min, max, last, used, highest, false);
+    boolean ascends() {
+        return facts.path("increment").asLong() > 0;
     }
 
-    /** Whether the application may take a block of ids for each number, as Hibernate does. Other remainders would make the blocks overlap. */
-    boolean mayGiveBlocks() {
-        return isFree && increment > 1 && increment != SequenceSeparation.DEFAULT_STEP;
+    long signed(long number) {
+        return ascends() ? number : LongMath.saturatedSubtract(0, number);
     }
 
-    boolean sharesRangeWith(Sequence other) {
-        return min <= other.max && other.min <= max && Math.abs((double) start - other.start) < SEPARATE_RANGES;
+    long step() {
+        return number("increment");
     }
 
-    /** Whether any two of these, which are the same sequence in different partitions, can give the same number. */
-    static boolean collide(Collection<Sequence> same) {
-        Sequence[] all = same.toArray(Sequence[]::new);
-        for (int i = 0; i < all.length; i++) {
-            for (int j = 0; j < i; j++) {
-                if (all[i].collidesWith(all[j])) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    long start() {
+        return number("start");
     }
 
-    private boolean collidesWith(Sequence other) {
-        long step = LongMath.gcd(Math.abs(increment), Math.abs(other.increment));
-        return sharesRangeWith(other)
-                && (Math.floorMod(last, step) == Math.floorMod(other.last, step)
-                        || isFreshCopyOf(other)
-                        || other.isFreshCopyOf(this));
+    long min() {
+        return number(ascends() ? "min" : "max");
     }
 
-    /** A dump of the schema has the increment and not the position, so its copy would repeat the numbers from before the separation. */
-    boolean isFreshCopyOf(Sequence other) {
-        return !used && last == start && start == other.start && other.last != start;
+    /** Returns the highest number that the sequence can give and its columns can hold. */
+    long max() {
+        return Math.min(number(ascends() ? "max" : "min"), typeMax());
+    }
+
+    /** Returns the highest number of the narrowest type among the sequence and its columns. */
+    long typeMax() {
+        long own = switch (facts.path("type").asText()) {
+            case "smallint" -> Short.MAX_VALUE;
+            case "integer" -> Integer.MAX_VALUE;
+            default -> Long.MAX_VALUE;
+        };
+        return columns.stream()
+                .filter(column -> !column.isGuess())
+                .mapToLong(IdColumn::max)
+                .reduce(own, Math::min);
+    }
+
+    /** Returns the number that it gave last, or its first one if it is unused. */
+    long last() {
+        return number("last");
+    }
+
+    long next() {
+        return isUsed() ? LongMath.saturatedAdd(last(), step()) : last();
+    }
+
+    boolean isUsed() {
+        return facts.path("used").asBoolean();
+    }
+
+    boolean cycles() {
+        return facts.path("cycles").asBoolean();
+    }
+
+    String comment() {
+        return facts.path("comment").asText("");
+    }
+
+    /** Returns a statement that sets the step. It also empties the caches of other sessions, and keeps them from drawing until the transaction ends. */
+    String alterStep(long step) {
+        return "ALTER SEQUENCE %s INCREMENT BY %s;".formatted(name, signed(step));
+    }
+
+    /** Returns the statements that let it continue above this number with its present remainder. They never set it back. */
+    String advancePast(long number) {
+        return alterStep(step()) + " " + setPosition(number, step(), "last_value");
+    }
+
+    /**
+     * Returns a statement that goes to the first position from this number on that is not behind the present one. It has to follow {@link #alterStep}.
+     *
+     * @param anchor SQL for a number whose remainder the position gets
+     */
+    String setPosition(long number, long step, String anchor) {
+        return "SELECT setval(%s, (n + mod(mod(%s - n, %3$s) + %3$s, %3$s))::bigint) FROM %4$s, %5$s(last_value, %6$s.0) n;"
+                .formatted(
+                        Scripts.literal(name),
+                        anchor,
+                        signed(step),
+                        name,
+                        ascends() ? "greatest" : "least",
+                        signed(number));
+    }
+
+    private long number(String fact) {
+        return signed(facts.path(fact).asLong());
     }
 }

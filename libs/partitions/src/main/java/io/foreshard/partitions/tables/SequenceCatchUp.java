@@ -1,53 +1,94 @@
 package io.foreshard.partitions.tables;
 
-import com.google.common.collect.Maps;
 import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.tables.Sequence.IdColumn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Moves sequences past the numbers that rows in any partition have, after a restore has set a sequence back or an import has brought rows. */
+/**
+ * Moves sequences past the numbers that rows in any partition have, after a restore has set a sequence back or an import has brought rows. Each keeps
+ * its remainder, and stays before the numbers of other partitions.
+ */
 public final class SequenceCatchUp {
 
-    /** It keeps the remainder that sets the partition apart. The ALTER keeps other sessions from drawing a number until the transaction ends. */
-    private static final String ADVANCE =
-            "ALTER SEQUENCE %1$s INCREMENT BY %3$s; SELECT setval(%2$s, n + greatest(0, (%4$s - n) / %3$s + 1) * %3$s) FROM nextval(%2$s) n";
+    /** A column that the sequence only may fill can hold ids from elsewhere, such as random ones. Ids that are further ahead are taken for those. */
+    private static final long MAX_GUESSED_LEAP = 10_000_000_000L;
 
     private SequenceCatchUp() {}
 
-    /** @param above the number above which it continues; empty if it has a range of its own or counts down, so that an operator has to set it */
-    public record Outcome(PartitionId partition, String sequence, OptionalLong above) {}
+    public enum Safety {
+        /** It gives no id that a row has. */
+        ADVANCED,
+        /** It is advanced, but another partition can give the same ids. */
+        OVERLAPPING,
+        /** It has a range of its own, and no index shows which of its numbers the rows have. */
+        UNVERIFIED,
+        /** It is unchanged, because its range or its type ends there. */
+        EXHAUSTED
+    }
+
+    /** @param after the number after which it has to continue */
+    public record Outcome(PartitionId partition, String sequence, Safety safety, long after, boolean ascends) {}
 
     /**
      * @param behind the partitions whose sequences are advanced
-     * @param headroom how many further numbers are skipped
+     * @param headroom how many further numbers are skipped, unless numbers are scarce
      */
     public static List<Outcome> advance(
             Map<PartitionId, TableGroupInstallation> partitions, Set<PartitionId> behind, long headroom) {
-        Map<PartitionId, List<Sequence>> sequences =
-                new TreeMap<>(Maps.transformValues(partitions, TableGroupInstallation::sequences));
-        Map<String, Long> highest = sequences.values().stream()
-                .flatMap(List::stream)
-                .collect(Collectors.toMap(Sequence::name, Sequence::highest, Math::max));
         List<Outcome> outcomes = new ArrayList<>();
-        Maps.filterKeys(partitions, behind::contains).forEach((id, installation) -> {
-            for (Sequence one : sequences.getOrDefault(id, List.of())) {
-                OptionalLong above = floor(one, highest.getOrDefault(one.name(), one.highest()), headroom);
-                above.ifPresent(floor -> installation.write(
-                        ADVANCE.formatted(one.name(), Scripts.literal(one.name()), one.increment(), floor)));
-                outcomes.add(new Outcome(id, one.name(), above));
+        for (SequenceFamily family : SequenceFamily.read(partitions)) {
+            for (Sequence one : family.members()) {
+                if (behind.contains(one.partition())) {
+                    outcomes.add(advanceOne(family, one, headroom));
+                }
             }
-        });
+        }
+        outcomes.sort(Comparator.comparing(Outcome::partition));
         return outcomes;
     }
 
-    private static OptionalLong floor(Sequence one, long highest, long headroom) {
-        boolean isOfOtherRange = one.increment() == 1 && (double) highest - one.last() >= Sequence.SEPARATE_RANGES / 2;
-        boolean hasRoom = one.increment() > 0 && highest < one.max() - headroom - one.increment();
-        return hasRoom && !isOfOtherRange ? OptionalLong.of(highest + headroom) : OptionalLong.empty();
+    private static Outcome advanceOne(SequenceFamily family, Sequence one, long headroom) {
+        SequenceRoom room = room(family, one, headroom);
+        if (room.size() / one.step() < 2) {
+            return new Outcome(one.partition(), one.name(), Safety.EXHAUSTED, one.signed(room.floor()), one.ascends());
+        }
+        family.partitionOf(one).write(one.advancePast(room.floor()));
+        return new Outcome(one.partition(), one.name(), safety(family, one), one.signed(room.floor()), one.ascends());
+    }
+
+    /** Sequences that only their positions keep apart stay apart, as long as the rows show a gap between them. */
+    private static SequenceRoom room(SequenceFamily family, Sequence one, long headroom) {
+        long end = family.end(one);
+        long boundary = family.relationsOf(one)
+                .flatMapToLong(pair -> pair.boundary().stream())
+                .reduce(end, Math::min);
+        SequenceRoom apart = SequenceRoom.above(highest(family, one, boundary), headroom, boundary);
+        return boundary == end || apart.size() >= SequenceRoom.HEADROOM
+                ? apart
+                : SequenceRoom.above(highest(family, one, end), headroom, end);
+    }
+
+    private static long highest(SequenceFamily family, Sequence one, long upTo) {
+        long known = family.highest(one, upTo);
+        if (!family.mayGiveBlocks()) {
+            return known;
+        }
+        long leap = Math.min(MAX_GUESSED_LEAP, new SequenceRoom(known, upTo).size() / 2);
+        return Math.max(
+                known, family.highestId(one, known + leap, IdColumn::isGuess).orElse(known));
+    }
+
+    private static Safety safety(SequenceFamily family, Sequence one) {
+        if (!family.hasOwnRange(one)) {
+            return family.overlaps() ? Safety.OVERLAPPING : Safety.ADVANCED;
+        }
+        boolean wasSearched = family.members().stream()
+                .allMatch(member -> member.columns().stream()
+                        .anyMatch(column -> column.isSearchable() && (!column.isGuess() || family.mayGiveBlocks())));
+        return wasSearched ? Safety.ADVANCED : Safety.UNVERIFIED;
     }
 }

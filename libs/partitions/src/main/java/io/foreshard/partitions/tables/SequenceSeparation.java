@@ -1,43 +1,34 @@
 package io.foreshard.partitions.tables;
 
 import io.foreshard.core.PartitionId;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import io.foreshard.partitions.tables.SequenceRelation.Parting;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Gives each partition numbers of its own from one sequence: all count in the same steps, and each has another remainder. The remainders that are left over
- * are room for further partitions, which then join without a change to the others. A separation that was interrupted can be planned again. Immutable.
+ * A change that gives partitions numbers of their own from one sequence. Remainders are preferred, because a customer's ids then keep growing across
+ * moves. Ranges serve where the step has to stay. The changes of a plan are applied in order, and an interrupted plan can be made again. Immutable.
  *
- * @param step the increment in all partitions
- * @param floor the changed partitions continue above this number
- * @param max the highest number that the sequence can give in all of them
- * @param remainders of the partitions that have to change, the most advanced first
+ * @param effect what the sequence does afterwards, in words that follow its name
+ * @param numbersLeft how many ids each changed partition can give afterwards; the change must not be applied if there are none
+ * @param statements for each partition that has to change, in order; those of one partition belong into one transaction
  */
-public record SequenceSeparation(String sequence, long step, long floor, long max, Map<PartitionId, Long> remainders) {
+public record SequenceSeparation(
+        String sequence, String effect, long numbersLeft, Map<PartitionId, String> statements) {
 
     public static final int DEFAULT_STEP = 16;
 
-    /** Numbers that the application may use up while the partitions are changed one after the other. */
-    private static final long HEADROOM = 10_000;
-
-    /** The ALTER keeps other sessions from drawing a number until the transaction ends. */
-    private static final String CHANGE =
-            "ALTER SEQUENCE %1$s INCREMENT BY %3$s; SELECT setval(%2$s, (greatest(nextval(%2$s), %4$s) / %3$s + 1) * %3$s + %5$s);";
+    /** A greater step is not taken for the work of an earlier separation unless two partitions show it. */
+    private static final int MAX_PRESUMED_STEP = 2 * DEFAULT_STEP;
 
     /**
-     * Plans the separation of each sequence of a group that can give the same number in two partitions.
+     * Plans the separation of each sequence of a group that can give an id twice.
      *
-     * @param step by default the present one if it has room for all partitions, and otherwise {@link #DEFAULT_STEP}; a sequence that may give blocks
-     *     of ids is changed only if this is given
+     * @param step if it is given, all of them get remainders in these steps
      * @throws IllegalArgumentException if the step is less than the number of partitions
      */
     public static List<SequenceSeparation> plan(Map<PartitionId, TableGroupInstallation> partitions, OptionalInt step) {
@@ -45,81 +36,68 @@ public record SequenceSeparation(String sequence, long step, long floor, long ma
             throw new IllegalArgumentException(
                     "a step of " + step.getAsInt() + " has no room for " + partitions.size() + " partitions");
         }
-        Map<String, Map<PartitionId, Sequence>> sequences = new TreeMap<>();
-        partitions.forEach((id, installation) -> installation
-                .sequences()
-                .forEach(one -> sequences
-                        .computeIfAbsent(one.name(), name -> new LinkedHashMap<>())
-                        .put(id, one)));
-        return sequences.values().stream()
-                .filter(same -> Sequence.collide(same.values()))
-                .filter(same -> step.isPresent() || same.values().stream().noneMatch(Sequence::mayGiveBlocks))
-                .map(same -> of(same, step))
+        return SequenceFamily.read(partitions).stream()
+                .flatMap(family -> changes(family, step))
                 .toList();
     }
 
-    static SequenceSeparation of(Map<PartitionId, Sequence> same, OptionalInt wantedStep) {
-        List<Map.Entry<PartitionId, Sequence>> advancedFirst = new ArrayList<>(same.entrySet());
-        advancedFirst.sort(Map.Entry.comparingByValue(
-                Comparator.comparingLong(Sequence::last).reversed()));
-        Sequence leader = advancedFirst.get(0).getValue();
-        long usualStep =
-                leader.increment() >= same.size() ? leader.increment() : Math.max(DEFAULT_STEP, 2 * same.size());
-        long step = wantedStep.isPresent() ? wantedStep.getAsInt() : usualStep;
-        Set<Long> taken = new HashSet<>();
-        List<PartitionId> changing = new ArrayList<>();
-        for (Map.Entry<PartitionId, Sequence> one : advancedFirst) {
-            if (!canStay(one.getValue(), same.values(), step)
-                    || !taken.add(Math.floorMod(one.getValue().last(), step))) {
-                changing.add(one.getKey());
-            }
+    /** Plans ranges for each sequence that can give an id twice, or could if the application took blocks of ids from it. */
+    public static List<SequenceSeparation> planRanges(Map<PartitionId, TableGroupInstallation> partitions) {
+        return SequenceFamily.read(partitions).stream()
+                .flatMap(family -> family.has(Parting.OVERLAP) || family.has(Parting.DOUBTFUL)
+                        ? RangePlan.of(family).stream()
+                        : catchUps(family))
+                .toList();
+    }
+
+    private static Stream<SequenceSeparation> changes(SequenceFamily family, OptionalInt step) {
+        if (step.isPresent() ? !family.has(Parting.OVERLAP) : !family.overlaps()) {
+            return catchUps(family);
         }
-        Map<PartitionId, Long> remainders = new LinkedHashMap<>();
-        long free = 0;
-        for (PartitionId id : changing) {
-            while (!taken.add(free)) {
-                free++;
-            }
-            remainders.put(id, free);
-        }
-        long highest = same.values().stream().mapToLong(Sequence::highest).max().orElseThrow();
-        // A sequence that counts down has no room above.
-        long max = same.values().stream()
-                .mapToLong(one -> one.increment() < 0 ? 0 : one.max())
-                .min()
-                .orElseThrow();
-        return new SequenceSeparation(
-                leader.name(),
-                step,
-                Math.min(Math.max(0, highest), Long.MAX_VALUE - HEADROOM) + HEADROOM,
-                max,
-                remainders);
+        return step.isEmpty() && needsRanges(family)
+                ? RangePlan.of(family).stream()
+                : Stream.of(RemainderPlan.of(family, step));
     }
 
-    /** A partition that counts in other steps may have given any number up to its last one. */
-    private static boolean canStay(Sequence one, Collection<Sequence> all, long step) {
-        return one.increment() == step
-                && all.stream()
-                        .noneMatch(other ->
-                                one.isFreshCopyOf(other) || (other.increment() != step && other.last() >= one.last()));
+    /** A sequence that starts over loses its remainder, but stays in its range. */
+    private static boolean needsRanges(SequenceFamily family) {
+        return family.relations().stream().anyMatch(SequenceRelation::hasBounds)
+                || family.members().stream()
+                        .anyMatch(one ->
+                                one.cycles() && new SequenceRoom(one.last(), one.max()).size() < SequenceRoom.AMPLE)
+                || family.givesBlocks()
+                || (family.mayGiveBlocks() && !hadRemainders(family));
     }
 
-    /** Returns how many numbers each partition can give afterwards. */
-    public long numbersLeft() {
-        return max <= floor ? 0 : Math.max(0, (max - floor) / step - 2);
+    /** Releases up to 0.4 left no comment on a sequence. They set it above the headroom, and handed out the lowest remainders. */
+    private static boolean hadRemainders(SequenceFamily family) {
+        Sequence leader = family.leader();
+        return family.has(Parting.DOUBTFUL)
+                || (leader.step() <= MAX_PRESUMED_STEP
+                        && leader.columns().stream().anyMatch(column -> !column.isGuess())
+                        && leader.last() >= SequenceRoom.HEADROOM
+                        && leader.last() % leader.step() < family.members().size());
     }
 
-    /** Returns the statements for each partition that has to change. They belong into one transaction. */
-    public Map<PartitionId, String> statements() {
-        Map<PartitionId, String> statements = new LinkedHashMap<>();
-        remainders.forEach((id, remainder) ->
-                statements.put(id, CHANGE.formatted(sequence, Scripts.literal(sequence), step, floor, remainder)));
-        return statements;
+    private static Stream<SequenceSeparation> catchUps(SequenceFamily family) {
+        return family.lagging().stream().map(one -> {
+            long highest = family.highest(one, family.end(one));
+            return new SequenceSeparation(
+                    one.name(),
+                    String.format(Locale.ROOT, "continues in its range after %,d", one.signed(highest)),
+                    new SequenceRoom(highest, family.end(one) - one.step()).size(),
+                    Map.of(one.partition(), one.advancePast(highest)));
+        });
+    }
+
+    /** Whether the owner should widen the type before the numbers run out. */
+    public boolean isScarce() {
+        return numbersLeft < SequenceRoom.AMPLE;
     }
 
     /** Changes the partitions, while the application continues. */
     public void apply(Map<PartitionId, TableGroupInstallation> partitions) {
-        statements()
-                .forEach((id, sql) -> Objects.requireNonNull(partitions.get(id)).write(sql));
+        statements.forEach(
+                (id, sql) -> Objects.requireNonNull(partitions.get(id)).write(sql));
     }
 }

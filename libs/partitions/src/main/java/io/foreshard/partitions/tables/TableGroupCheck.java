@@ -4,29 +4,30 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.tables.Finding.Severity;
 import io.foreshard.partitions.tables.TableSurvey.Column;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Checks the tables of a group in all partitions: each by itself, and their columns and sequences against each other. For one thread. */
 public final class TableGroupCheck {
 
     private final Map<PartitionId, List<Finding>> own = new LinkedHashMap<>();
     private final Map<PartitionId, List<Column>> columns = new LinkedHashMap<>();
-    private final Map<String, Map<PartitionId, Sequence>> sequences = new TreeMap<>();
+    private final List<Finding> sequenceWarnings;
 
     private final Map<String, Map<PartitionId, String>> locales = new TreeMap<>();
     private final Map<PartitionId, List<String>> uncompared = new LinkedHashMap<>();
 
-    /** Looks at one partition. */
-    public void add(PartitionId id, TableGroupInstallation installation) {
+    /** Looks at all partitions, which may be closed afterwards. */
+    public TableGroupCheck(Map<PartitionId, TableGroupInstallation> partitions) {
+        sequenceWarnings = SequenceWarnings.of(partitions);
+        partitions.forEach(this::add);
+    }
+
+    private void add(PartitionId id, TableGroupInstallation installation) {
         TableSurvey survey = installation.survey();
         own.put(id, survey.findings());
         survey.locale()
@@ -34,11 +35,6 @@ public final class TableGroupCheck {
                         locales.computeIfAbsent(name, first -> new TreeMap<>()).put(id, value));
         columns.put(id, survey.columns());
         survey.uncompared().ifPresent(facts -> uncompared.put(id, facts));
-        for (Sequence sequence : survey.sequences()) {
-            sequences
-                    .computeIfAbsent(sequence.name(), name -> new LinkedHashMap<>())
-                    .put(id, sequence);
-        }
     }
 
     /** Each with the partitions that it concerns; what blocks comes first. */
@@ -47,7 +43,7 @@ public final class TableGroupCheck {
         own.forEach((id, found) -> {
             List<Finding> here = new ArrayList<>(found);
             here.addAll(missingColumns(columns.getOrDefault(id, List.of())));
-            here.addAll(sequenceWarnings());
+            here.addAll(sequenceWarnings);
             here.addAll(localeWarnings());
             here.addAll(uncomparedDifferences(uncompared.getOrDefault(id, List.of())));
             here.stream()
@@ -92,39 +88,6 @@ public final class TableGroupCheck {
                         Severity.BLOCKS,
                         "table " + column.table() + " has no column " + definition + ", which another partition has",
                         "ALTER TABLE " + column.table() + " ADD COLUMN " + definition + ";"));
-    }
-
-    /** Returns one warning for each kind of trouble, which names all sequences that have it. */
-    public List<Finding> sequenceWarnings() {
-        String repeats =
-                "gives the same numbers in several partitions, so moves are refused, or inserts fail after one";
-        return Stream.of(
-                        warning(
-                                same -> Sequence.collide(same) && same.stream().noneMatch(Sequence::mayGiveBlocks),
-                                repeats,
-                                "run foreshard tables sequences"),
-                        warning(
-                                same -> Sequence.collide(same) && same.stream().anyMatch(Sequence::mayGiveBlocks),
-                                repeats,
-                                "if the application takes a block of ids for each number, give each partition a range; otherwise run foreshard tables sequences with --step"),
-                        warning(
-                                same -> same.stream()
-                                        .anyMatch(one -> !same.stream().allMatch(one::sharesRangeWith)),
-                                "has a range for each partition, so a customer's new ids can be lower than its earlier ones after a move",
-                                "do not sort by these ids"))
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
-    private Optional<Finding> warning(Predicate<Collection<Sequence>> applies, String problem, String remedy) {
-        List<String> names = sequences.entrySet().stream()
-                .filter(one -> applies.test(one.getValue().values()))
-                .map(Map.Entry::getKey)
-                .toList();
-        String subject = (names.size() == 1 ? "sequence " : "each of the sequences ") + String.join(", ", names);
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Finding(Severity.WARNING, subject + " " + problem, remedy));
     }
 
     private List<Finding> localeWarnings() {

@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -246,8 +247,12 @@ public final class TableGroupInstallation implements AutoCloseable {
         }
     }
 
-    List<Sequence> sequences() {
-        return pool.read(connection -> TableSurvey.sequences(connection, settings(connection)));
+    Map<String, Sequence> sequences() {
+        return read(connection -> SequenceQueries.read(connection, options.id(), settings(connection)));
+    }
+
+    <T> T read(PostgresPool.Work<T> work) {
+        return pool.read(work);
     }
 
     /** From now on, customers without a role of their own are at home there. Waits for the transactions in flight. */

@@ -20,11 +20,7 @@ import java.util.Optional;
  * @param uncompared what the moves of a strict group would compare and those of this group do not, as sentences; empty if that is not known
  */
 record TableSurvey(
-        List<Finding> findings,
-        List<Column> columns,
-        List<Sequence> sequences,
-        Map<String, String> locale,
-        Optional<List<String>> uncompared) {
+        List<Finding> findings, List<Column> columns, Map<String, String> locale, Optional<List<String>> uncompared) {
 
     static final String BECOME_STRICT =
             "this group keeps the rules of an earlier release; to have moves check this, set strict: true and run foreshard tables install";
@@ -51,19 +47,6 @@ record TableSurvey(
     private static final String COLUMNS = GIVEN + """
             SELECT name, quote_ident(a.attname), format_type(a.atttypid, a.atttypmod)
             FROM given JOIN pg_attribute a ON a.attrelid = id AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
-            """;
-
-    /** Follows {@code counters.sql} as fed. It returns the sequences, each with a query for its position and the highest number in an index. */
-    private static final String SEQUENCES = """
-            SELECT seqrelid::regclass::text, seqstart, seqincrement, seqmin, seqmax,
-                format('SELECT last_value, is_called, greatest(last_value%s) FROM %s', (
-                    SELECT string_agg(format(', (SELECT max(%I) FROM %s)', attname, relation::regclass), '')
-                    FROM fed JOIN pg_attribute ON attrelid = relation AND attnum = number
-                    WHERE sequence = seqrelid AND atttypid = ANY ('{int2, int4, int8}'::regtype[]) AND has_table_privilege(relation, 'SELECT')
-                        AND NOT row_security_active(relation)
-                        AND EXISTS (SELECT FROM pg_index WHERE indrelid = relation AND indkey[0] = number AND indisunique AND indisvalid AND indpred IS NULL)),
-                    seqrelid::regclass), seqrelid IN (SELECT sequence FROM fed WHERE relation IS NULL)
-            FROM pg_sequence WHERE seqrelid IN (SELECT sequence FROM fed)
             """;
 
     /** Each comes with a query for a row that breaks it. From PostgreSQL 18 on, NOT NULL can be one, and a check may not be enforced at all. */
@@ -133,7 +116,6 @@ record TableSurvey(
                         COLUMNS,
                         row -> new Column(row.getString(1), row.getString(2), row.getString(3)),
                         settings),
-                sequences(connection, settings),
                 Map.of(
                         "time zone",
                         Statements.text(connection, Scripts.resource("time-zone.sql"))
@@ -164,13 +146,6 @@ record TableSurvey(
         return findings;
     }
 
-    static List<Sequence> sequences(Connection connection, String settings) throws SQLException {
-        return Statements.list(
-                connection,
-                "WITH fed AS (" + Scripts.query("counters.sql", settings) + ") " + SEQUENCES,
-                row -> sequence(connection, row));
-    }
-
     /** A row that was there before a constraint was added NOT VALID cannot be inserted anywhere. */
     private static List<Finding> violations(Connection connection, Unvalidated check) throws SQLException {
         String what = "the constraint " + check.constraint() + " of " + check.table() + ", which is NOT VALID";
@@ -190,21 +165,5 @@ record TableSurvey(
                     "a customer cannot move if its rows break " + what + "; the search for such rows did not finish",
                     remedy));
         }
-    }
-
-    private static Sequence sequence(Connection connection, ResultSet row) throws SQLException {
-        return Statements.one(
-                connection,
-                row.getString(6),
-                position -> new Sequence(
-                        row.getString(1),
-                        row.getLong(2),
-                        row.getLong(3),
-                        row.getLong(4),
-                        row.getLong(5),
-                        position.getLong(1),
-                        position.getBoolean(2),
-                        position.getLong(3),
-                        row.getBoolean(7)));
     }
 }

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * --! check                     refused if a finding blocks, or if the installed fence has a fault
  * --! warnings                  refused if the check has a warning
  * --! sequences                 what tables sequences does
+ * --! catchUp                   advances the sequences as import does; refused with the outcome of one that gets a warning
  * --! install                   check, and install whatever it says
  * --! aside a|b                 sets the old copies there aside
  * --! back a|b                  makes that partition the home again, as reconcile does
@@ -108,7 +109,6 @@ final class SchemaCase {
                     var unused = words.contains("postgres") ? regions.asSuperuser(id, sql) : regions.run(id, sql);
                 }
             }
-            case "sequences" -> separateSequences();
             case "aside" -> {
                 var unused = regions.run(
                         partition(words), "UPDATE foreshard_tables.old_copy SET due = now() WHERE due IS NOT NULL");
@@ -130,6 +130,8 @@ final class SchemaCase {
     private Optional<String> attempt(String verb, List<String> words) throws SQLException {
         return switch (verb) {
             case "check" -> blocking().or(this::fault);
+            case "sequences" -> regions.withInstallations(group, SchemaCase::separateSequences);
+            case "catchUp" -> regions.withInstallations(group, SchemaCase::catchUp);
             case "warnings" -> findings(Finding.Severity.WARNING);
             case "install" -> {
                 Optional<String> blocking = blocking();
@@ -203,12 +205,16 @@ final class SchemaCase {
         return refusal;
     }
 
-    private void separateSequences() {
-        try (TableGroupInstallation a = regions.installation(TwoRegions.A, group);
-                TableGroupInstallation b = regions.installation(TwoRegions.B, group)) {
-            Map<PartitionId, TableGroupInstallation> both = Map.of(TwoRegions.A, a, TwoRegions.B, b);
-            SequenceSeparation.plan(both, OptionalInt.empty()).forEach(separation -> separation.apply(both));
-        }
+    private static Optional<String> separateSequences(Map<PartitionId, TableGroupInstallation> both) {
+        return Move.refusal(
+                () -> SequenceSeparation.plan(both, OptionalInt.empty()).forEach(separation -> separation.apply(both)));
+    }
+
+    private static Optional<String> catchUp(Map<PartitionId, TableGroupInstallation> both) {
+        return SequenceCatchUp.advance(both, both.keySet(), 0).stream()
+                .filter(outcome -> outcome.safety() != SequenceCatchUp.Safety.ADVANCED)
+                .map(Object::toString)
+                .findFirst();
     }
 
     private Optional<String> blocking() {

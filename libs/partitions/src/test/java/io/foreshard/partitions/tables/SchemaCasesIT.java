@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicNode;
@@ -13,10 +14,12 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Schemas on which a move could lose or change rows. Each either moves exactly or is refused with its cause; {@link SchemaCase} describes the files.
- * {@code -Dforeshard.cases=TEXT} runs only the cases with this text in their names.
+ * {@code -Dforeshard.cases=REGEX} runs only the cases with a match in their names.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SchemaCasesIT {
+
+    private static final Pattern SELECTED = Pattern.compile(System.getProperty("foreshard.cases", ""));
 
     private final TwoRegions regions = new TwoRegions();
 
@@ -34,6 +37,7 @@ class SchemaCasesIT {
                         "levels",
                         "shared",
                         "sequences",
+                        "ranges",
                         "triggers",
                         "tables",
                         "changes",
@@ -48,7 +52,7 @@ class SchemaCasesIT {
     private Stream<DynamicNode> cases(String topic) {
         return Arrays.stream(Scripts.resource("cases/" + topic + ".sql").split("(?m)^--! case "))
                 .skip(1)
-                .filter(text -> name(text).contains(System.getProperty("foreshard.cases", "")))
+                .filter(text -> SELECTED.matcher(name(text)).find())
                 .map(text -> dynamicTest(name(text), () -> new SchemaCase(regions).run(text)));
     }
 

@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Two PostgreSQL servers for many schemas, one after the other. The role {@code app} owns the tables of the group {@code g}, whose customers begin in
@@ -100,23 +101,22 @@ final class TwoRegions implements AutoCloseable {
     }
 
     Set<Finding> check(TableGroupConfiguration group) {
-        TableGroupCheck check = new TableGroupCheck();
-        forEachInstallation(group, check::add);
-        return check.findings().keySet();
+        return withInstallations(group, TableGroupCheck::new).findings().keySet();
     }
 
     /** Without the check of the command line, so that the moves themselves have to refuse. */
     void install(TableGroupConfiguration group) {
-        forEachInstallation(group, (id, installation) -> installation.install(Optional.of(A)));
+        var unused = withInstallations(group, both -> {
+            both.values().forEach(installation -> installation.install(Optional.of(A)));
+            return true;
+        });
     }
 
-    private void forEachInstallation(
-            TableGroupConfiguration group, BiConsumer<PartitionId, TableGroupInstallation> work) {
+    <T> T withInstallations(TableGroupConfiguration group, Function<Map<PartitionId, TableGroupInstallation>, T> work) {
         try (TableGroupInstallation a = installation(A, group);
                 TableGroupInstallation b = installation(B, group)) {
             TableGroupInstallation.shareOrigin(List.of(a, b));
-            work.accept(A, a);
-            work.accept(B, b);
+            return work.apply(new TreeMap<>(Map.of(A, a, B, b)));
         }
     }
 

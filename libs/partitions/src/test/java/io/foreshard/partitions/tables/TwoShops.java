@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import com.google.common.collect.ImmutableMap;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
@@ -72,13 +73,10 @@ public final class TwoShops implements AutoCloseable {
     }
 
     Map<Finding, List<PartitionId>> findings() {
-        TableGroupCheck check = new TableGroupCheck();
-        for (PartitionId id : List.of(EU, US)) {
-            try (TableGroupInstallation installation = installation(id)) {
-                check.add(id, installation);
-            }
+        try (TableGroupInstallation eu = installation(EU);
+                TableGroupInstallation us = installation(US)) {
+            return new TableGroupCheck(ImmutableMap.of(EU, eu, US, us)).findings();
         }
-        return check.findings();
     }
 
     void separateSequences() {

@@ -22,15 +22,14 @@ INSERT INTO notes (owner_id, place) VALUES (1, 8);
 SELECT string_agg(place::text, '' ORDER BY id) || ' ' || string_agg(place::text, '' ORDER BY number) FROM notes;
 --! warnings
 
---! case a sequence that may give blocks of ids is not separated, and stops the moves
+--! case a sequence that fills no column stops the moves, unless it stays
 --! group owner_id notes
 --! both
 CREATE SEQUENCE notes_seq INCREMENT 50; CREATE TABLE notes (id bigint PRIMARY KEY, owner_id int NOT NULL);
 --! a
 INSERT INTO notes VALUES (nextval('notes_seq'), 1);
 --! install
---! sequences
---! warnings: takes a block of ids
+--! warnings: sequence notes_seq gives the same numbers
 --! move b: sequence public.notes_seq gives the same numbers
 --! group owner_id notes -notes_seq
 --! install

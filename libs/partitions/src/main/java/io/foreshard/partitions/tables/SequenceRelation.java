@@ -1,0 +1,37 @@
+package io.foreshard.partitions.tables;
+
+import java.util.OptionalLong;
+
+/**
+ * What {@code sequence-rule.sql} concludes about one sequence in two partitions. That file describes the values. Immutable.
+ *
+ * @param boundary negated if the sequence here descends
+ */
+record SequenceRelation(
+        Sequence here, Sequence there, Parting verdict, BlockUse blockUse, boolean isCopy, OptionalLong boundary) {
+
+    enum Parting {
+        RANGES,
+        REMAINDERS,
+        DOUBTFUL,
+        OVERLAP
+    }
+
+    enum BlockUse {
+        UNLIKELY,
+        POSSIBLE,
+        LIKELY
+    }
+
+    /** The rule takes a sequence with these words in its comment for one that gives no blocks. */
+    static final String NO_BLOCKS = "one id per number";
+
+    boolean hasRanges() {
+        return verdict == Parting.RANGES;
+    }
+
+    /** Whether {@code MINVALUE} and {@code MAXVALUE} enforce the ranges. */
+    boolean hasBounds() {
+        return hasRanges() && (here.max() < there.min() || there.max() < here.min());
+    }
+}

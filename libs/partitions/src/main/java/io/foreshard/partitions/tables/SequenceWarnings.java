@@ -1,0 +1,77 @@
+package io.foreshard.partitions.tables;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.partitions.tables.Finding.Severity;
+import io.foreshard.partitions.tables.SequenceRelation.Parting;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Finds the sequences of a group that can give an id twice, or soon none. */
+public final class SequenceWarnings {
+
+    /** The warning comes when a sequence has used this many times the numbers that it has left. */
+    private static final int MAX_USED_PER_LEFT = 9;
+
+    private record Trouble(Predicate<SequenceFamily> applies, String problem, String remedy) {}
+
+    private static final List<Trouble> TROUBLES = List.of(
+            new Trouble(
+                    family -> family.has(Parting.OVERLAP),
+                    "gives the same numbers in several partitions, so moves are refused, or inserts fail after one",
+                    "run foreshard tables sequences"),
+            new Trouble(
+                    family -> family.has(Parting.DOUBTFUL),
+                    "differs between partitions only in its remainder, so ids overlap if the application takes a block of ids for each number",
+                    "if it does, as Hibernate does, run foreshard tables sequences with --ranges; otherwise: COMMENT ON SEQUENCE … IS '"
+                            + SequenceRelation.NO_BLOCKS + "';"),
+            new Trouble(
+                    family -> !family.lagging().isEmpty(),
+                    "stands before ids of its range that rows already have",
+                    "run foreshard tables sequences"),
+            new Trouble(
+                    family -> family.members().stream().anyMatch(one -> runsOut(family, one)),
+                    "has less than a tenth of its numbers left in some partition",
+                    "make the sequence and its columns bigint, or give that partition a new range above all others"),
+            new Trouble(
+                    family -> family.has(Parting.RANGES),
+                    "has a range for each partition, so a customer's new ids can be lower than its earlier ones after a move",
+                    "do not sort by these ids"));
+
+    private SequenceWarnings() {}
+
+    /** Returns one warning for each kind of trouble, which names all sequences that have it. */
+    public static List<Finding> of(Map<PartitionId, TableGroupInstallation> partitions) {
+        List<SequenceFamily> families = SequenceFamily.read(partitions);
+        return TROUBLES.stream()
+                .flatMap(trouble -> warning(trouble, families).stream())
+                .toList();
+    }
+
+    /** Returns the names of the sequences that are not known to give each id only once. */
+    public static List<String> unseparated(Map<PartitionId, TableGroupInstallation> partitions) {
+        return SequenceFamily.read(partitions).stream()
+                .filter(family -> family.has(Parting.OVERLAP)
+                        || family.has(Parting.DOUBTFUL)
+                        || !family.lagging().isEmpty())
+                .map(SequenceFamily::name)
+                .toList();
+    }
+
+    private static boolean runsOut(SequenceFamily family, Sequence one) {
+        long used = new SequenceRoom(one.start(), one.last()).size();
+        return !one.cycles() && new SequenceRoom(one.last(), family.end(one)).size() <= used / MAX_USED_PER_LEFT;
+    }
+
+    private static Optional<Finding> warning(Trouble trouble, List<SequenceFamily> families) {
+        List<String> names = families.stream()
+                .filter(trouble.applies())
+                .map(SequenceFamily::name)
+                .toList();
+        String subject = (names.size() == 1 ? "sequence " : "each of the sequences ") + String.join(", ", names);
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(Severity.WARNING, subject + " " + trouble.problem(), trouble.remedy()));
+    }
+}

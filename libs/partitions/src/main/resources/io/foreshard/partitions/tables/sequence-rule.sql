@@ -1,0 +1,36 @@
+-- The one rule for whether two partitions can give out the same id, and how far a sequence may be advanced. Moves call it as a function, and commands
+-- run it as a query, also before anything is installed. Its parameter holds a result of sequences() under "here", and one under "there".
+--
+-- verdict     RANGES: each counts in numbers of its own. REMAINDERS: they count through the same numbers and never meet.
+--             DOUBTFUL: the remainders differ, which does not help if the application takes a block of ids for each number. OVERLAP: nothing parts them.
+-- block_use   whether the application takes such blocks: UNLIKELY, POSSIBLE or LIKELY. 16 is Foreshard's own step, and 50 is the default of JPA.
+-- is_copy     whether the sequence here stands unused where the other one began, as it does after a dump of the schema.
+-- follows     whether a move advances the sequence here to the position there.
+-- boundary    the last number before those of the other partition, if they lie ahead. Without ranges it is a guess: halfway to the other's position.
+WITH side AS (
+    SELECT p.key AS side, e.key AS name, s.*, n.next, o.origin, least(o.origin, n.next) AS low, greatest(o.origin, n.next) AS high,
+        numrange(CASE WHEN s.increment > 0 THEN o.origin ELSE s.min END, CASE WHEN s.increment > 0 THEN s.max ELSE o.origin END, '[]') AS reach
+    FROM jsonb_each($1) p, jsonb_each(p.value) e,
+        jsonb_to_record(e.value) s (start numeric, increment numeric, min numeric, max numeric, last numeric, used boolean,
+            is_free boolean, is_unique boolean, comment text),
+        LATERAL (SELECT greatest(s.min, least(s.max, s.last + s.increment * s.used::integer))) n (next),
+        -- A sequence may have given any number between its origin and its position. START WITH does not move it, so a start counts only once it is reached.
+        LATERAL (SELECT CASE WHEN (n.next - s.start) * s.increment >= 0 THEN s.start WHEN s.increment > 0 THEN s.min ELSE s.max END) o (origin)
+), pair AS (
+    SELECT a.name, (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
+        (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
+        CASE WHEN concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) THEN 'UNLIKELY'
+            WHEN 50 IN (a.increment, b.increment) THEN 'LIKELY' ELSE 'POSSIBLE' END AS block_use,
+        NOT a.used AND a.last = b.origin AND a.last <> b.last AS is_copy, NOT b.used AND b.last = a.origin AND a.last <> b.last AS is_copied,
+        NOT a.is_unique AND NOT a.is_free AS may_repeat,
+        (b.next - a.next) * a.increment > 0 AS is_behind, abs(b.next - a.next) >= 5e7 AS is_far, a.increment * b.increment > 0 AS is_parallel,
+        -- The first block of a range can end at its first number.
+        CASE WHEN a.increment > 0 THEN greatest(a.next, b.low - abs(b.increment)) ELSE least(a.next, b.high + abs(b.increment)) END AS edge,
+        div(a.next + b.next, 2) AS halfway
+    FROM side a JOIN side b ON a.name = b.name AND a.side = 'here' AND b.side = 'there'
+)
+SELECT name, CASE WHEN has_ranges THEN 'RANGES' WHEN NOT has_remainders OR is_copy OR is_copied THEN 'OVERLAP'
+        WHEN block_use = 'UNLIKELY' THEN 'REMAINDERS' ELSE 'DOUBTFUL' END AS verdict,
+    block_use, is_copy, NOT has_ranges AND is_parallel AND (interleaves AND NOT is_copy OR may_repeat) AS follows,
+    CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN interleaves OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
+FROM pair, LATERAL (SELECT has_remainders AND (block_use = 'UNLIKELY' OR block_use = 'POSSIBLE' AND NOT is_far)) i (interleaves)
