@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param moveDuration how long an item is still served by its old home after a move was decided
  * @param logDelay how long after an access the planner and the rules learn of it
  * @param forecastFamily the models that the analyzer fits; the fixed rules need none
+ * @param roundTripsPerAccess how many round trips a remote access waits for
  */
 public record Assumptions(
-        @Nullable Region home, Duration moveDuration, Duration logDelay, SeriesFamily forecastFamily) {
+        @Nullable Region home,
+        Duration moveDuration,
+        Duration logDelay,
+        SeriesFamily forecastFamily,
+        double roundTripsPerAccess) {
 
     /** Each item starts in the region of its first access, and moves take no time. */
     public static final Assumptions DEFAULT = new Assumptions(null, Duration.ZERO);
@@ -28,6 +33,11 @@ public record Assumptions(
         if (logDelay.isNegative()) {
             throw new IllegalArgumentException("a log cannot have a negative delay: " + logDelay);
         }
+    }
+
+    /** Assumes one round trip per access. */
+    public Assumptions(@Nullable Region home, Duration moveDuration, Duration logDelay, SeriesFamily forecastFamily) {
+        this(home, moveDuration, logDelay, forecastFamily, 1);
     }
 
     /** Assumes a punctual log and the default forecasts. */

@@ -23,7 +23,11 @@ public final class Comparison {
 
     private final AccessLog log;
     private final Topology topology;
+    private final double moveCost;
+
+    /** As in the planner, their unit is a remote access, so the more round trips that takes, the cheaper a move is. */
     private final RegionPrices prices;
+
     private final Assumptions assumptions;
     private final Progress progress;
     private final List<Timeline> planned = new ArrayList<>();
@@ -56,7 +60,8 @@ public final class Comparison {
         this.log = log;
         this.assumptions = assumptions;
         this.topology = topology;
-        this.prices = new RegionPrices(topology, moveCost);
+        this.moveCost = moveCost;
+        this.prices = new RegionPrices(topology, moveCost / assumptions.roundTripsPerAccess());
         this.progress = new Progress(progress);
     }
 
@@ -119,7 +124,7 @@ public final class Comparison {
     public WhatIfResult result(String trace, boolean allRules) {
         Map<ItemId, OfflineOptimum> optima = optima();
         double optimum =
-                optima.values().stream().mapToDouble(OfflineOptimum::cost).sum();
+                optima.values().stream().mapToDouble(OfflineOptimum::cost).sum() * assumptions.roundTripsPerAccess();
         List<Timeline> rules = FixedRules.run(log, prices, assumptions);
         Timeline best = rules.get(0);
         List<WhatIfResult.Placement> placements = new ArrayList<>();
@@ -138,7 +143,8 @@ public final class Comparison {
                 log.accesses().size(),
                 optima.size(),
                 (log.endMillis() - log.startMillis()) / MILLIS_PER_DAY,
-                prices.move(),
+                moveCost,
+                assumptions.roundTripsPerAccess(),
                 prices.meanRoundTripMillis(),
                 optimum,
                 placements);

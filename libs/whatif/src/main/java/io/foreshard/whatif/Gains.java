@@ -82,7 +82,7 @@ final class Gains {
                 Counts item = of.apply(access.item());
                 item.accesses++;
                 item.remote += price > 0 ? 1 : 0;
-                item.roundTrips += price;
+                item.roundTrips += price * assumptions.roundTripsPerAccess();
             }
 
             @Override

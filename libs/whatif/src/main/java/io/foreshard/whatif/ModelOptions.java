@@ -23,6 +23,12 @@ final class ModelOptions {
     private static final List<Double> USUAL_PRICES = List.of(0.5, 3.0, 15.0);
     private static final int MAX_PRICES = 8;
 
+    /** A page runs several statements, one after the other. This is the count of the example shop, rounded. */
+    private static final int ROUND_TRIPS_OF_TABLES = 4;
+
+    /** The analyzer never measures more. */
+    private static final int MAX_ROUND_TRIPS = 20;
+
     /** Each price is another replay, so a longer log gets them only on request. */
     private static final int MAX_ACCESSES_FOR_USUAL_PRICES = 250_000;
 
@@ -47,6 +53,13 @@ final class ModelOptions {
     private @Nullable String data;
 
     @Option(
+            names = "--round-trips",
+            paramLabel = "N",
+            description = "How many round trips to its data one request takes, from 1 to " + MAX_ROUND_TRIPS
+                    + " (default: " + ROUND_TRIPS_OF_TABLES + " with --data tables, otherwise 1)")
+    private @Nullable Double roundTrips;
+
+    @Option(
             names = "--cache-time",
             paramLabel = "DURATION",
             description = "How long a plain cache keeps a copy (default: that of sidecar.cacheTimeToLive)")
@@ -66,6 +79,10 @@ final class ModelOptions {
         if (data != null && !data.matches("(?i)keys|tables")) {
             throw new IllegalArgumentException("--data " + VisibleText.of(data) + ": expected keys or tables");
         }
+        if (roundTrips != null && !(roundTrips >= 1 && roundTrips <= MAX_ROUND_TRIPS)) {
+            throw new IllegalArgumentException(
+                    "--round-trips " + roundTrips + ": expected a number from 1 to " + MAX_ROUND_TRIPS);
+        }
         if (prices.size() > MAX_PRICES || !prices.stream().allMatch(price -> price > 0 && price < 1e6)) {
             throw new IllegalArgumentException(
                     "--prices " + prices + ": expected at most " + MAX_PRICES + " numbers above 0 and below 1,000,000");
@@ -75,7 +92,13 @@ final class ModelOptions {
     Assumptions assumptions(@Nullable Region home, boolean isPlain) {
         Duration duration =
                 DurationText.parse(Objects.requireNonNullElse(moveDuration, isPlain ? "0s" : MEASURED_MOVE));
-        return new Assumptions(home, duration, DurationText.parse(logDelay), Assumptions.DEFAULT.forecastFamily());
+        double usual = !isPlain && "tables".equalsIgnoreCase(data) ? ROUND_TRIPS_OF_TABLES : 1;
+        return new Assumptions(
+                home,
+                duration,
+                DurationText.parse(logDelay),
+                Assumptions.DEFAULT.forecastFamily(),
+                Objects.requireNonNullElse(roundTrips, usual));
     }
 
     /** A log with one name for all items may be that of a table group, and in one without writes every copy would last for ever. */

@@ -7,6 +7,7 @@ import io.foreshard.logs.LogText;
 import io.foreshard.logs.Places;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.whatif.WhatIfResult.Placement;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,17 @@ final class Notes {
         };
     }
 
+    private static String ofWaiting(Assumptions assumptions) {
+        double count = assumptions.roundTripsPerAccess();
+        String roundTrips = count == 1
+                ? "one round trip"
+                : BigDecimal.valueOf(count).stripTrailingZeros().toPlainString() + " round trips";
+        Duration move = assumptions.moveDuration();
+        return "A remote access waits for " + roundTrips + ", and a move takes "
+                + (move.isZero() ? "no time" : DurationText.format(move))
+                + ". --round-trips and --move-duration change that.";
+    }
+
     static List<String> ofModel(AccessLog log, WhatIfResult result, Assumptions assumptions, boolean hasCopies) {
         List<String> notes = new ArrayList<>();
         Placement planned = result.placements().get(0);
@@ -141,18 +153,14 @@ final class Notes {
                         ? "Each item starts in the region of its first access. If all your data is in one region today, give --home."
                         : "All data starts in " + home
                                 + (regions.contains(home) ? "." : ", from where no access comes."));
-        notes.add(
-                assumptions.moveDuration().isZero()
-                        ? "A remote access waits for one round trip, and a move takes no time; --move-duration changes that."
-                        : "A remote access waits for one round trip, and a move takes "
-                                + DurationText.format(assumptions.moveDuration()) + ".");
+        notes.add(ofWaiting(assumptions));
         notes.add(
                 assumptions.logDelay().isZero()
                         ? "The log reaches the planner immediately; --log-delay changes that."
                         : "The log reaches the planner after " + DurationText.format(assumptions.logDelay()) + ".");
         notes.add(
                 hasCopies
-                        ? "Copies answer reads, as they do for keys behind the sidecar; give --data tables for table groups and strict keys. The figures of the rules and the customers count such reads as remote."
+                        ? "Copies answer reads, as they do for keys behind the sidecar; give --data tables for table groups, and --round-trips 1 with it for strict keys. The figures of the rules and the customers count such reads as remote."
                         : "No cache or copy answers a read, as with table groups; give --data keys for keys behind the sidecar.");
         if (hasCopies && !log.hasWrites()) {
             notes.add(WARNING

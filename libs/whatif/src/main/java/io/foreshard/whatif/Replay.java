@@ -182,6 +182,9 @@ public final class Replay {
         if (answer.known() > 0) {
             item.answers = item.answers.plus(accesses, answer, remote);
         }
+        if (remote) {
+            reportLatency(item, access);
+        }
         item.usedFromAfar |= remote;
         if (!item.usedFromAfar) {
             facts.run().ifPresent(run -> onRun(item, run, now));
@@ -198,6 +201,18 @@ public final class Replay {
         if (item.scoreDue > windowEnd) {
             scoreAt(item, windowEnd);
         }
+    }
+
+    /** The analyzer measures the round trips from the latencies of remote accesses, so the replay reports those that it assumes. */
+    private void reportLatency(TrackedItem item, Access access) {
+        double distanceMillis =
+                prices.access(access.region(), item.placement.homeRegion()) * prices.meanRoundTripMillis();
+        item.state.measure(1, assumptions.roundTripsPerAccess() * distanceMillis, distanceMillis);
+    }
+
+    /** A log does not show the size of an item, so that adds nothing to the price of a move. */
+    private RegionPrices pricesOf(TrackedItem item) {
+        return item.placement.prices(prices, 0);
     }
 
     private void catchUp(long now) {
@@ -229,7 +244,8 @@ public final class Replay {
         RunObservation run =
                 RunObservation.of(change, item.state.roundTripsPerAccess()).with(item.answers);
         Instant time = Instant.ofEpochMilli(now);
-        item.book.observe(run, prices, time).ifPresent(part -> population.learn(part, prices));
+        RegionPrices own = pricesOf(item);
+        item.book.observe(run, own, time).ifPresent(part -> population.learn(part, own));
         decide(item, decider.onRun(item.placement, run, time), now);
     }
 
@@ -335,8 +351,8 @@ public final class Replay {
         long now = arrival.millis();
         Region target = move.target();
         Instant time = Instant.ofEpochMilli(now);
-        population.learn(
-                item.book.move(target, move.benefit().meanMillis(), item.placement.demand(), prices, time), prices);
+        RegionPrices own = pricesOf(item);
+        population.learn(item.book.move(target, move.benefit().meanMillis(), item.placement.demand(), own, time), own);
         Home home = new Home(partitionIn(target), item.placement.home().epoch() + 1);
         item.moving = false;
         decider.onHomeChanged(item.placement, home, time);

@@ -15,6 +15,7 @@ public final class Timeline extends ItemPlaces {
 
     private final String name;
     private final RegionPrices prices;
+    private final double roundTripsPerAccess;
     private final long startMillis;
     private final double stepMillis;
     private final long[] accesses = new long[STEPS];
@@ -35,6 +36,7 @@ public final class Timeline extends ItemPlaces {
         super(assumptions);
         this.name = name;
         this.prices = prices;
+        this.roundTripsPerAccess = assumptions.roundTripsPerAccess();
         this.startMillis = log.startMillis();
         this.stepMillis = Math.max(1, (log.endMillis() - startMillis + 1) / (double) STEPS);
     }
@@ -44,12 +46,12 @@ public final class Timeline extends ItemPlaces {
         countAccess(access.timestampMillis(), prices.access(access.region(), home));
     }
 
-    /** @param price in mean round trips */
+    /** @param price the distance, in mean round trips */
     void countAccess(long timeMillis, double price) {
         int step = step(timeMillis);
         accesses[step]++;
         remote[step] += price > 0 ? 1 : 0;
-        cost[step] += price;
+        cost[step] += price * roundTripsPerAccess;
     }
 
     @Override
@@ -60,7 +62,7 @@ public final class Timeline extends ItemPlaces {
     void countMove(long timeMillis) {
         int step = step(timeMillis);
         moves[step]++;
-        cost[step] += prices.move();
+        cost[step] += prices.move() * roundTripsPerAccess;
     }
 
     private int step(long timeMillis) {
@@ -82,7 +84,7 @@ public final class Timeline extends ItemPlaces {
                 policy,
                 remote(),
                 remote() / (double) LongStream.of(accesses).sum(),
-                Math.max(0, cost - moves() * prices.move()) * prices.meanRoundTripMillis(),
+                Math.max(0, cost - moves() * prices.move() * roundTripsPerAccess) * prices.meanRoundTripMillis(),
                 moves(),
                 cost,
                 optimum > 0 ? cost / optimum : null,

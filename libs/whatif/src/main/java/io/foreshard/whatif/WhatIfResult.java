@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param trace name of the log
  * @param moveCost price of a move
+ * @param roundTripsPerAccess how many round trips a remote access waits for
  * @param meanRoundTripMs length of a mean round trip
  * @param optimum the least possible cost if the future were known
  * @param placements the policies asked about, then the fixed rules
@@ -22,6 +23,7 @@ public record WhatIfResult(
         long items,
         double days,
         double moveCost,
+        double roundTripsPerAccess,
         double meanRoundTripMs,
         double optimum,
         List<Placement> placements) {
@@ -35,7 +37,7 @@ public record WhatIfResult(
      *
      * @param policy whether it is one of the policies asked about
      * @param remoteShare share of accesses that paid a round trip
-     * @param waitingMs how long its remote accesses waited in all, one round trip each
+     * @param waitingMs how long its remote accesses waited in all
      * @param overOptimum its cost over the optimum's; null if that is 0
      * @param overBestRule its cost over that of the best fixed rule; null if that is 0
      */

@@ -142,8 +142,38 @@ class VerdictTest {
 
         assertEquals(
                 "NOTHING",
-                answer(log, "--data=tables").at("/verdict/recommendation").asText());
+                answer(log, "--data=tables", "--round-trips=1")
+                        .at("/verdict/recommendation")
+                        .asText());
         assertEquals(4, answer("--trace=" + log, "--cost=3").path("steps").size());
+    }
+
+    /** A move of three round trips cannot pay for visits of four requests with one round trip each, but it does with four each. */
+    @Test
+    void theRoundTripsOfARequestPriceItsWaitingAndLetThePlannerMove() throws IOException {
+        StringBuilder rows = new StringBuilder("time,customer,region\n");
+        for (int i = 0; i < 400; i++) {
+            rows.append(1_767_254_400 + 600 * i).append(i % 8 < 4 ? ",acme,us-east\n" : ",acme,eu-west\n");
+        }
+        String log = Files.writeString(folder.resolve("pages.csv"), rows).toString();
+        JsonNode single = answer(log, "--cost=3");
+        assertEquals("NOTHING", single.at("/verdict/recommendation").asText());
+
+        JsonNode tables = answer(log, "--cost=3", "--data=tables");
+        assertEquals(4, tables.path("round_trips_per_access").asDouble());
+        assertTrue(printed.toString().contains("A remote access waits for 4 round trips"), printed::toString);
+        assertEquals(
+                200 * 4 * tables.path("mean_round_trip_ms").asDouble(),
+                tables.at("/steps/0/waiting_ms").asDouble(),
+                1e-6);
+        assertEquals(99 * 3, tables.path("optimum").asDouble(), 1e-6);
+        JsonNode planned = tables.at("/placements/0");
+        assertEquals(
+                4.0 * planned.path("remote").asInt() + 3 * planned.path("moves").asInt(),
+                planned.path("cost").asDouble(),
+                1e-6);
+        assertTrue(planned.path("moves").asInt() > 80, printed::toString);
+        assertEquals(2, run(log, "--round-trips=0.5"));
     }
 
     /** A team works in two regions by turns. If its log is an hour late, following misses the first of each shift's three hours. */
