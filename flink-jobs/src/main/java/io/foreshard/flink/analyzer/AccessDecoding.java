@@ -5,6 +5,7 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.flink.topics.RecordDecoding;
 import io.foreshard.logs.AccessRecords;
+import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
@@ -13,6 +14,8 @@ import io.foreshard.schemas.codec.SchemaSource;
 import java.time.InstantSource;
 import org.apache.flink.util.function.SerializableSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and validates accesses: Foreshard's own records in Avro or JSON, and the lines of a user's log by its mapping.
@@ -25,11 +28,14 @@ record AccessDecoding(
         @Nullable SerializableSupplier<String> registryOrNull)
         implements RecordDecoding<AccessEvent> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(AccessDecoding.class);
+
     @Override
     public Decoder<AccessEvent> open(SchemaSource schemas) {
         AccessEventDecoder own = new AccessEventDecoder(
                 schemas, registryOrNull == null ? null : new SchemaRegistry(registryOrNull.get()));
-        AccessRecords records = new AccessRecords(mapping, settings.topology().regions(), own);
+        AccessRecords records = new AccessRecords(
+                mapping, settings.topology().regions(), own, note -> LOG.warn("accessLogs: {}", VisibleText.of(note)));
         AccessValidation validation = new AccessValidation(settings, InstantSource.system());
         return (topic, value, out) -> records.read(topic, value, new Validated(validation, out));
     }

@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The mapping that turns the records of a user's own access log into accesses, for the analyzer and for replays. Immutable. */
@@ -129,6 +131,31 @@ public record AccessLogConfiguration(
     /** Returns the names of the further topics of all regions. */
     public List<String> allTopics() {
         return topics.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Returns the names of the fields that the options read, without the envelope. */
+    public List<String> fieldNames() {
+        return Stream.of(
+                        onlyOrNull,
+                        customerOrNull,
+                        itemOrNull,
+                        timeOrNull,
+                        regionOrNull,
+                        operationOrNull,
+                        durationOrNull)
+                .filter(Objects::nonNull)
+                .map(LogField::name)
+                .toList();
+    }
+
+    /** Whether the envelope is a cell of a table. If the table has the needed fields itself, a column merely shares the name of the envelope around the row. */
+    public boolean hasEnvelopeInCell() {
+        return envelopeOrNull != null
+                && columns.contains(envelopeOrNull)
+                && Stream.of(customerOrNull, timeOrNull, regionOrNull)
+                        .filter(Objects::nonNull)
+                        .map(LogField::name)
+                        .anyMatch(name -> !columns.contains(name) && !name.matches("[0-9]+"));
     }
 
     /** Returns a copy in which one option, named as in the file, has another value. */

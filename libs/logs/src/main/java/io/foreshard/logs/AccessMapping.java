@@ -9,8 +9,6 @@ import io.foreshard.schemas.Operation;
 import io.foreshard.schemas.codec.AccessEventDecoder;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RejectionReason;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +31,9 @@ public final class AccessMapping {
             LogField.named("latencyMicros"),
             AccessLogConfiguration.Unit.MICROSECONDS);
 
+    /** A pattern of {@code accessLogs.only} that ends like this also admits the records that lack the field. */
+    public static final String OR_MISSING = "|^$";
+
     private static final Pattern TIME_OF_DAY = Pattern.compile("[0-9]{1,2}:[0-9:.]+");
 
     private record Fields(
@@ -50,13 +51,15 @@ public final class AccessMapping {
     private final @Nullable LogField only;
     private final String defaultItem;
     private final LineFormat format;
+    private final LogRecords records;
+    private final MappingNotes notes;
     private final LogTime times;
     private final LogTime ownTimes;
     private final RegionNames regions;
     private boolean skipsPlaceholders;
 
     /** @throws IllegalArgumentException if the mapping names no customer, or one of its formats is malformed */
-    public AccessMapping(AccessLogConfiguration mapping, RegionNames regions) {
+    public AccessMapping(AccessLogConfiguration mapping, RegionNames regions, MappingNotes notes) {
         LogField customer = mapping.customerOrNull();
         if (customer == null) {
             throw new IllegalArgumentException("accessLogs.customer is missing");
@@ -74,7 +77,9 @@ public final class AccessMapping {
         this.envelope = mapping.envelopeOrNull();
         this.only = mapping.onlyOrNull();
         this.defaultItem = Objects.requireNonNullElse(mapping.defaultItemOrNull(), ItemId.WHOLE_CUSTOMER);
-        this.format = LineFormat.of(mapping);
+        this.format = LineFormat.insideEnvelope(mapping);
+        this.records = LogRecords.of(mapping, notes);
+        this.notes = notes;
         this.times = new LogTime(mapping.timeFormat(), mapping.timeZone());
         this.ownTimes = new LogTime("auto", mapping.timeZone());
         this.regions = regions;
@@ -86,36 +91,67 @@ public final class AccessMapping {
         return this;
     }
 
+    /** Returns the reader that finds the records for {@link #map}. */
+    public LogRecords records() {
+        return records;
+    }
+
     /**
-     * Returns the access in a record, or the reason why it holds none. A record that {@code accessLogs.only} excludes gives no result at
-     * all, and neither does the header of a table inside an envelope.
+     * Passes on the access in a record, or the reason why it holds none. An envelope may hold several.
      *
      * @param source the region that the record's topic or file stands for; null if a field of the record has it
+     * @param onExcluded runs for each record that {@code accessLogs.only} excludes
      */
-    public Optional<Decoded<AccessEvent>> map(Map<String, String> record, @Nullable Region source) {
+    public void map(
+            Map<String, String> record, @Nullable Region source, AccessRecords.Receiver out, Runnable onExcluded) {
         boolean own = isOwn(record);
         if (own && (mapped.item() == null || value(record, mapped.customer()) == null)) {
-            return Optional.of(access(record, OWN, ownTimes, source));
+            pass(access(record, OWN, ownTimes, source), record, source, out);
+            return;
         }
-        Decoded<Map<String, String>> inner = unwrap(record, envelope, format).orElse(null);
-        if (inner instanceof Decoded.Rejected<Map<String, String>> rejected) {
-            return Optional.of(Decoded.rejected(rejected.reason(), rejected.detail()));
+        for (Decoded<Map<String, String>> inner : records.unwrap(record, envelope, format)) {
+            if (inner instanceof Decoded.Rejected<Map<String, String>> rejected) {
+                pass(Decoded.rejected(rejected.reason(), rejected.detail()), record, source, out);
+            } else if (own) {
+                pass(mappedOrOwn(record, inner.orElseThrow(), source), inner.orElseThrow(), source, out);
+            } else if (only != null && !passes(inner.orElseThrow(), only)) {
+                onExcluded.run();
+            } else {
+                pass(access(inner.orElseThrow(), mapped, times, source), inner.orElseThrow(), source, out);
+            }
         }
-        if (inner == null || (only != null && !own && value(inner.orElseThrow(), only) == null)) {
-            return Optional.empty();
+    }
+
+    private static boolean passes(Map<String, String> record, LogField only) {
+        if (value(record, only) != null) {
+            return true;
         }
-        Decoded<AccessEvent> access = access(inner.orElseThrow(), mapped, times, source);
-        return Optional.of(own && isIncomplete(access) ? access(record, OWN, ownTimes, source) : access);
+        String whole = value(record, LogField.named(only.name()));
+        return only.toString().endsWith(OR_MISSING) && (whole == null || LogText.isPlaceholder(whole));
+    }
+
+    /** A record in Foreshard's own JSON is only read by the mapping if it has all of its fields, including the item. */
+    private Decoded<AccessEvent> mappedOrOwn(
+            Map<String, String> record, Map<String, String> inner, @Nullable Region source) {
+        boolean hasItem = mapped.item() != null && value(inner, mapped.item()) != null;
+        Decoded<AccessEvent> access = hasItem ? access(inner, mapped, times, source) : null;
+        return access == null || isIncomplete(access) ? access(record, OWN, ownTimes, source) : access;
+    }
+
+    private void pass(
+            Decoded<AccessEvent> result,
+            Map<String, String> record,
+            @Nullable Region source,
+            AccessRecords.Receiver out) {
+        AccessRecords.pass(
+                result, () -> source != null ? source : regionOf(record).orElse(null), out);
     }
 
     /** Returns the region that a record names, even if something else is wrong with it. */
-    Optional<Region> regionOf(Map<String, String> record) {
-        Map<String, String> all =
-                unwrap(record, envelope, format).orElse(null) instanceof Decoded.Value<Map<String, String>> inner
-                        ? inner.value()
-                        : record;
-        Fields fields = isOwn(record) && value(all, mapped.region()) == null ? OWN : mapped;
-        return Optional.ofNullable(value(all, fields.region())).flatMap(place -> regions.find(place, fields.places()));
+    private Optional<Region> regionOf(Map<String, String> record) {
+        Fields fields = isOwn(record) && value(record, mapped.region()) == null ? OWN : mapped;
+        return Optional.ofNullable(value(record, fields.region()))
+                .flatMap(place -> regions.find(place, fields.places()));
     }
 
     /** Whether a record has all the fields that Foreshard's own JSON requires. */
@@ -131,43 +167,13 @@ public final class AccessMapping {
                 && rejected.reason() == RejectionReason.MISSING_FIELD;
     }
 
-    /** Returns the fields of the line inside a shipper's envelope, followed by those of the envelope that have other names. */
-    public static Optional<Decoded<Map<String, String>>> unwrap(
-            Map<String, String> record, @Nullable String envelope, LineFormat format) {
-        String line = envelope == null ? null : record.get(envelope);
-        if (line == null) {
-            return Optional.of(Decoded.of(record));
-        }
-        List<Decoded<Map<String, String>>> inner = format.records(line.stripTrailing());
-        if (inner.size() > 1 || hasSeveralRecords(line.stripTrailing(), format)) {
-            return Optional.of(Decoded.rejected(
-                    RejectionReason.UNKNOWN_ENCODING, "the envelope holds a batch of records; expected one line"));
-        }
-        if (inner.isEmpty() || !(inner.get(0) instanceof Decoded.Value<Map<String, String>> fields)) {
-            return inner.stream().findFirst();
-        }
-        Map<String, String> all = new LinkedHashMap<>(fields.value());
-        record.forEach(all::putIfAbsent);
-        return Optional.of(Decoded.of(all));
-    }
-
-    /** Further lines that are no records, such as a stack trace, belong to the first. */
-    private static boolean hasSeveralRecords(String text, LineFormat format) {
-        return !LogText.isOneLine(text)
-                && format.recordsOfLines(text).stream()
-                                .filter(Decoded.Value.class::isInstance)
-                                .count()
-                        > 1;
-    }
-
     private Decoded<AccessEvent> access(
             Map<String, String> record, Fields fields, LogTime clock, @Nullable Region source) {
         String customer = value(record, fields.customer());
         if (customer == null || (skipsPlaceholders && !fields.equals(OWN) && LogText.isNobody(customer))) {
             return missing("customer", fields.customer(), record);
         }
-        String item = defaultItem;
-        if (fields.item() != null && (item = value(record, fields.item())) == null) {
+        if (fields.equals(OWN) && fields.item() != null && value(record, fields.item()) == null) {
             return missing("item", fields.item(), record);
         }
         String time = time(record, fields.time());
@@ -192,19 +198,49 @@ public final class AccessMapping {
         if (region.isEmpty()) {
             return Decoded.rejected(RejectionReason.UNKNOWN_REGION, regions.refusal(place));
         }
+        return withOptionalFields(record, fields, customerId(customer), millis.getAsLong(), region.get());
+    }
+
+    /** A user's log was not written for Foreshard, so its optional fields never cost an access. Foreshard's own JSON is a contract, and stays strict. */
+    private Decoded<AccessEvent> withOptionalFields(
+            Map<String, String> record, Fields fields, String customer, long millis, Region region) {
         String verb = Objects.requireNonNullElse(value(record, fields.operation()), "READ");
         Optional<Operation> operation = operation(verb);
-        if (operation.isEmpty()) {
+        if (operation.isEmpty() && fields.equals(OWN)) {
             return Decoded.rejected(
                     RejectionReason.INVALID_FIELD, "operation is " + LogText.quoted(verb) + "; expected READ or WRITE");
         }
-        String id = customerId(customer);
-        Optional<String> violation = ItemId.violation(id, item);
+        String item = item(record, fields, customer);
+        Optional<String> violation = ItemId.violation(customer, item);
         if (violation.isPresent()) {
             return Decoded.rejected(RejectionReason.INVALID_IDENTITY, violation.get());
         }
+        if (operation.isEmpty()) {
+            notes.add(MappingNotes.Kind.UNKNOWN_OPERATION, verb);
+        }
         return Decoded.of(new AccessEvent(
-                id, item, millis.getAsLong(), region.get().name(), operation.get(), 0L, micros(record, fields), null));
+                customer,
+                item,
+                millis,
+                region.name(),
+                operation.orElse(Operation.READ),
+                0L,
+                micros(record, fields),
+                null));
+    }
+
+    /** The default item applies only to a mapping that names no field for the item. */
+    private String item(Map<String, String> record, Fields fields, String customer) {
+        if (fields.item() == null) {
+            return defaultItem;
+        }
+        String item = value(record, fields.item());
+        if (item != null
+                && (fields.equals(OWN) || ItemId.violation(customer, item).isEmpty())) {
+            return item;
+        }
+        notes.add(MappingNotes.Kind.NO_ITEM, fields.item().name());
+        return ItemId.WHOLE_CUSTOMER;
     }
 
     /** Returns the value of a field, or null if it has none. Servers write a dash for what they do not know. */
@@ -241,15 +277,17 @@ public final class AccessMapping {
     }
 
     /** An access without a duration is still an access, so a value that is no duration counts as absent. */
-    private static @Nullable Long micros(Map<String, String> record, Fields fields) {
+    private @Nullable Long micros(Map<String, String> record, Fields fields) {
         String text = fields.duration() == null ? null : value(record, fields.duration());
+        if (text == null) {
+            return null;
+        }
         try {
-            double micros = text == null
-                    ? -1
-                    : Double.parseDouble(text)
-                            * Math.pow(10, 6 - fields.durationUnit().decimals());
+            double micros = Double.parseDouble(text)
+                    * Math.pow(10, 6 - fields.durationUnit().decimals());
             return micros >= 0 && micros < Long.MAX_VALUE ? (Long) Math.round(micros) : null;
         } catch (NumberFormatException noDuration) {
+            notes.add(MappingNotes.Kind.NO_DURATION, text);
             return null;
         }
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +53,21 @@ public final class AccessRecords {
 
     /** @throws IllegalArgumentException if a format or an alias of the mapping is malformed */
     public AccessRecords(AccessLogConfiguration configuration, List<Region> regions, AccessEventDecoder own) {
+        this(configuration, regions, own, note -> {});
+    }
+
+    /** @param onNote gets one sentence for each kind of optional field that could not be used, when that first happens */
+    public AccessRecords(
+            AccessLogConfiguration configuration,
+            List<Region> regions,
+            AccessEventDecoder own,
+            Consumer<String> onNote) {
         this.own = own;
         this.regions = RegionNames.of(regions, configuration.aliases()).locatingBy(AddressDatabase.of(configuration));
         this.format = LineFormat.of(configuration);
-        this.mapping = configuration.customerOrNull() == null ? null : new AccessMapping(configuration, this.regions);
+        this.mapping = configuration.customerOrNull() == null
+                ? null
+                : new AccessMapping(configuration, this.regions, new MappingNotes(onNote));
         configuration.topics().forEach((region, names) -> names.forEach(name -> topics.put(name, region)));
     }
 
@@ -88,7 +100,7 @@ public final class AccessRecords {
     }
 
     /** The region is only looked up for a rejection, since an access has its own. */
-    private static void pass(Decoded<AccessEvent> result, Supplier<@Nullable Region> source, Receiver out) {
+    static void pass(Decoded<AccessEvent> result, Supplier<@Nullable Region> source, Receiver out) {
         Region region = result instanceof Decoded.Rejected ? source.get() : null;
         if (region == null) {
             out.accept(result);
@@ -118,15 +130,9 @@ public final class AccessRecords {
     }
 
     private void readLines(AccessMapping mapping, String text, @Nullable Region source, Receiver out) {
-        for (Decoded<Map<String, String>> record : format.recordsOfLines(text)) {
+        for (Decoded<Map<String, String>> record : mapping.records().ofLines(format, text)) {
             record.ifDecodedOrElse(
-                    fields -> mapping.map(fields, source)
-                            .ifPresent(result -> pass(
-                                    result,
-                                    () -> source != null
-                                            ? source
-                                            : mapping.regionOf(fields).orElse(null),
-                                    out)),
+                    fields -> mapping.map(fields, source, out, () -> {}),
                     rejected -> pass(Decoded.rejected(rejected.reason(), rejected.detail()), () -> source, out));
         }
     }
@@ -146,10 +152,10 @@ public final class AccessRecords {
         return decoded;
     }
 
-    private static Decoded<AccessEvent> withHint(Decoded.Rejected<AccessEvent> rejected, byte[] value) {
+    private Decoded<AccessEvent> withHint(Decoded.Rejected<AccessEvent> rejected, byte[] value) {
         StringBuilder detail = new StringBuilder(rejected.detail());
         if (rejected.reason() == RejectionReason.MISSING_FIELD) {
-            JsonFields.records(LogText.decode(value)).stream()
+            LogRecords.plain().ofRow(format, LogText.decode(value)).stream()
                     .limit(1)
                     .forEach(record -> record.ifDecodedOrElse(
                             fields -> detail.append("; the fields are ").append(LogText.listed(fields.keySet())),

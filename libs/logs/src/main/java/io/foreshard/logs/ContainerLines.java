@@ -1,5 +1,6 @@
 package io.foreshard.logs;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.foreshard.schemas.codec.Decoded;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,13 +17,24 @@ record ContainerLines(LineFormat inner) implements LineFormat {
 
     private static final Pattern PREFIX = Pattern.compile("([0-9]{4}-[0-9T:.Z+-]{15,31}) std(?:out|err) ([FP]) ");
 
+    record JsonLine(String time, JsonNode json) {}
+
+    /** Returns the JSON behind the prefix of a complete line, which may be a batch. */
+    static Optional<JsonLine> jsonIn(String line) {
+        Matcher prefix = PREFIX.matcher(line);
+        String rest = prefix.lookingAt() && prefix.group(2).equals("F") ? line.substring(prefix.end()) : "";
+        return JsonFields.isJson(rest) && JsonFields.parse(rest) instanceof Decoded.Value<JsonNode> json
+                ? Optional.of(new JsonLine(prefix.group(1), json.value()))
+                : Optional.empty();
+    }
+
     @Override
     public Optional<Map<String, String>> fields(String line) {
         Matcher prefix = PREFIX.matcher(line);
         if (!prefix.lookingAt()) {
             return inner.fields(line);
         }
-        List<Decoded<Map<String, String>>> records = inner.records(line.substring(prefix.end()));
+        List<Decoded<Map<String, String>>> records = LogRecords.plain().ofRow(inner, line.substring(prefix.end()));
         if (prefix.group(2).equals("P")
                 || records.size() != 1
                 || !(records.get(0) instanceof Decoded.Value<Map<String, String>> record)) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.foreshard.schemas.codec.Decoded;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -103,6 +104,16 @@ public final class CsvFormat implements LineFormat {
             fields.putIfAbsent(named ? columns.get(i) : Integer.toString(i + 1), i < cells.size() ? cells.get(i) : "");
         }
         return Optional.of(fields);
+    }
+
+    /** JSON needs no quotes between tabs or semicolons. */
+    @Override
+    public boolean beginsWithJsonCell(String text) {
+        int end = text.indexOf(separator);
+        return separator != ','
+                && end > 0
+                && !JsonFields.isJson(text.substring(end + 1))
+                && JsonFields.parse(text.substring(0, end)) instanceof Decoded.Value;
     }
 
     /** A line break inside quotes ends no row. */

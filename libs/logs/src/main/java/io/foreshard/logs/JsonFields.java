@@ -14,27 +14,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Flattens a JSON object into fields. Nested names are joined by dots, and an array stands for its first element, because that is how servers log
- * HTTP headers. An array of records is the exception: each of them is read. Numbers keep their digits. Stateless.
+ * HTTP headers. A batch is the exception: it is set aside for {@link LogRecords}. A name may continue into a text that is JSON. Numbers keep their digits.
+ * Not thread-safe.
  */
 public final class JsonFields {
 
     /** With these limits, the flattened names of a record take at most about 2 MB. */
-    private static final int MAX_NAME_LENGTH = 512;
+    static final int MAX_NAME_LENGTH = 512;
 
     private static final int MAX_FIELDS = 2000;
     private static final int MAX_DEPTH = 64;
 
-    /** Each record of a batch repeats the fields of its wrapper, so the fields of all of them have a limit too. */
-    private static final int MAX_FIELDS_PER_BATCH = 500_000;
-
-    private static final Pattern ARRAY_OF_OBJECTS = Pattern.compile("\\s*+\\[\\s*+(\\{|]\\s*+$)");
-    private static final Pattern NAME_OF_TIME = Pattern.compile("time|(^|\\.)(ts|date)$", Pattern.CASE_INSENSITIVE);
+    private static final Pattern ARRAY_OF_OBJECTS = Pattern.compile("\\s*+\\[[\\s\\[]*+(\\{|]\\s*+$)");
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -48,7 +46,27 @@ public final class JsonFields {
                         .build());
     }
 
-    private JsonFields() {}
+    /**
+     * Says how the arrays and texts of a record are read, by their names.
+     *
+     * @param opensText whether a text that is JSON gives further fields
+     * @param onList gets the name and the size of each array of objects that is no batch
+     */
+    record Paths(Predicate<String> isBatch, Predicate<String> opensText, ObjIntConsumer<String> onList) {
+        static final Paths NONE = new Paths(name -> false, name -> false, (name, size) -> {});
+    }
+
+    record Batch(String name, JsonNode records) {}
+
+    private final Map<String, String> fields;
+    private final Paths paths;
+    private final List<Map.Entry<String, String>> texts = new ArrayList<>();
+    private @Nullable Batch batch;
+
+    private JsonFields(Map<String, String> fields, Paths paths) {
+        this.fields = fields;
+        this.paths = paths;
+    }
 
     /** Whether the text begins as a JSON object does. */
     public static boolean isObject(String text) {
@@ -56,144 +74,107 @@ public final class JsonFields {
     }
 
     /** Whether the text begins as an object or an array of objects does. Many lines of text begin with a bracket too. */
-    static boolean isJson(String text) {
-        return isObject(text) || ARRAY_OF_OBJECTS.matcher(text).lookingAt();
+    public static boolean isJson(String text) {
+        return isObject(text)
+                || (text.stripLeading().startsWith("[")
+                        && ARRAY_OF_OBJECTS.matcher(text).lookingAt());
     }
 
-    /** Returns the one record that an object is, or all records of an array or a batch. */
-    public static List<Decoded<Map<String, String>>> records(String json) {
-        JsonNode root;
+    static Decoded<JsonNode> parse(String json) {
         try {
-            root = MAPPER.readTree(json);
+            return Decoded.of(MAPPER.readTree(json));
         } catch (JsonProcessingException | NumberFormatException e) {
             String reason =
                     e instanceof JsonProcessingException malformed ? malformed.getOriginalMessage() : e.toString();
-            return List.of(
-                    Decoded.rejected(RejectionReason.MALFORMED_JSON, "malformed JSON: " + LogText.quoted(reason)));
+            return Decoded.rejected(RejectionReason.MALFORMED_JSON, "malformed JSON: " + LogText.quoted(reason));
         }
-        if (root.path("resourceLogs").isArray()) {
-            return limited(openTelemetry(root.path("resourceLogs")));
-        }
-        if (root.isArray()) {
-            return limited(root.valueStream().map(element -> element(element, "", Map.of())));
-        }
-        Optional<String> batch = batchIn(root);
-        if (batch.isEmpty()) {
-            return List.of(Decoded.of(fieldsExcept(root, null)));
-        }
-        String name = batch.get();
-        Map<String, String> shared = fieldsExcept(root, name);
-        return limited(root.path(name).valueStream().map(element -> element(element, name + '.', shared)));
     }
 
-    /**
-     * Returns the field that holds the records, if an object is only their wrapper, as Azure and CloudTrail deliver them. That is so if it has nothing else,
-     * or if the time is in the records alone. An object with a time of its own is one access, whatever lists it has.
-     */
-    private static Optional<String> batchIn(JsonNode root) {
-        return root.propertyStream()
-                .filter(field -> field.getValue().path(0).isObject())
-                .filter(field -> root.size() == 1
-                        || hasTime(fieldsExcept(field.getValue().path(0), null)))
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .filter(name -> !hasTime(fieldsExcept(root, name)));
-    }
-
-    private static boolean hasTime(Map<String, String> fields) {
-        return fields.keySet().stream().anyMatch(NAME_OF_TIME.asPredicate());
-    }
-
-    private static Map<String, String> fieldsExcept(JsonNode object, @Nullable String leftOut) {
-        Map<String, String> fields = new LinkedHashMap<>();
-        for (Map.Entry<String, JsonNode> field : object.properties()) {
-            if (!field.getKey().equals(leftOut)) {
-                flatten(field.getKey(), field.getValue(), fields);
-            }
+    /** Returns the object that a value is, or that its text holds. */
+    static Optional<JsonNode> asObject(JsonNode value) {
+        if (isObject(value.asText()) && parse(value.asText()) instanceof Decoded.Value<JsonNode> inner) {
+            return Optional.of(inner.value());
         }
+        return Optional.of(value).filter(JsonNode::isObject);
+    }
+
+    /** @param shared the fields around the batch that the object is in */
+    static JsonFields ofObject(String prefix, JsonNode object, Map<String, String> shared, Paths paths) {
+        JsonFields flat = new JsonFields(new LinkedHashMap<>(shared), paths);
+        object.properties().forEach(field -> flat.add(prefix + field.getKey(), field.getValue()));
+        return flat.withTextsOpened();
+    }
+
+    /** Takes fields that are flat already, such as the cells of a row. */
+    static JsonFields ofTexts(Map<String, String> fields, Paths paths) {
+        JsonFields flat = new JsonFields(fields, paths);
+        fields.forEach(flat::noteText);
+        return flat.withTextsOpened();
+    }
+
+    static void flatten(String name, JsonNode value, Map<String, String> fields) {
+        new JsonFields(fields, Paths.NONE).add(name, value);
+    }
+
+    /** Returns the fields outside the batch. */
+    Map<String, String> fields() {
         return fields;
     }
 
-    /** A record keeps the name of its array in front of its fields, so that it cannot hide a field of the wrapper. */
-    private static Decoded<Map<String, String>> element(JsonNode element, String prefix, Map<String, String> shared) {
-        if (!element.isObject()) {
-            return Decoded.rejected(
-                    RejectionReason.MALFORMED_JSON,
-                    "an array of records holds " + LogText.quoted(element.toString()) + "; expected an object");
-        }
-        Map<String, String> fields = new LinkedHashMap<>(shared);
-        element.properties().forEach(field -> flatten(prefix + field.getKey(), field.getValue(), fields));
-        return Decoded.of(fields);
+    Optional<Batch> batch() {
+        return Optional.ofNullable(batch);
     }
 
-    /** Returns the records of a batch, or one refusal if they have too many fields together. */
-    private static List<Decoded<Map<String, String>>> limited(Stream<Decoded<Map<String, String>>> batch) {
-        List<Decoded<Map<String, String>>> records = new ArrayList<>();
-        int[] total = {0};
-        boolean fits = batch.allMatch(record -> {
-            records.add(record);
-            total[0] += 1
-                    + (record instanceof Decoded.Value<Map<String, String>> fields
-                            ? fields.value().size()
-                            : 0);
-            return total[0] <= MAX_FIELDS_PER_BATCH;
-        });
-        String detail = "a batch of more than " + MAX_FIELDS_PER_BATCH + " fields; send smaller ones";
-        return fits ? records : List.of(Decoded.rejected(RejectionReason.OVERSIZE, detail));
-    }
-
-    private static void flatten(String name, JsonNode value, Map<String, String> fields) {
+    private void add(String name, JsonNode value) {
         if (name.length() > MAX_NAME_LENGTH || fields.size() >= MAX_FIELDS) {
             return;
         }
         if (value.isObject()) {
-            value.properties().forEach(field -> flatten(name + '.' + field.getKey(), field.getValue(), fields));
+            value.properties().forEach(field -> add(name + '.' + field.getKey(), field.getValue()));
         } else if (value.isArray()) {
-            flatten(name, value.path(0), fields);
+            addArray(name, value);
         } else if (!value.isNull() && !value.isMissingNode()) {
-            fields.put(name, value.asText());
+            String text = value.asText();
+            fields.put(name, text);
+            noteText(name, text);
         }
     }
 
-    /** Each log record gets the attributes of its resource and its own, by their keys, and the fields {@code time} and {@code body}. */
-    private static Stream<Decoded<Map<String, String>>> openTelemetry(JsonNode resources) {
-        return resources.valueStream().flatMap(resource -> {
-            Map<String, String> shared = new LinkedHashMap<>();
-            addAttributes("", resource.path("resource").path("attributes"), shared);
-            List<JsonNode> records = resource.path("scopeLogs")
-                    .valueStream()
-                    .flatMap(scope -> scope.path("logRecords").valueStream())
-                    .toList();
-            return records.stream().map(record -> Decoded.of(logRecord(record, shared)));
-        });
-    }
-
-    private static Map<String, String> logRecord(JsonNode record, Map<String, String> shared) {
-        Map<String, String> fields = new LinkedHashMap<>(shared);
-        boolean timed = !record.path("timeUnixNano").asText("0").equals("0");
-        flatten("time", record.path(timed ? "timeUnixNano" : "observedTimeUnixNano"), fields);
-        addValue("body", record.path("body"), fields);
-        addAttributes("", record.path("attributes"), fields);
-        return fields;
-    }
-
-    private static void addAttributes(String prefix, JsonNode attributes, Map<String, String> fields) {
-        for (JsonNode attribute : attributes) {
-            addValue(prefix + attribute.path("key").asText(), attribute.path("value"), fields);
-        }
-    }
-
-    /** OpenTelemetry wraps each value into an object whose one field names the type. */
-    private static void addValue(String name, JsonNode typed, Map<String, String> fields) {
-        if (name.length() > MAX_NAME_LENGTH) {
+    private void addArray(String name, JsonNode array) {
+        if (batch == null && paths.isBatch().test(name)) {
+            batch = new Batch(name, array);
             return;
         }
-        if (typed.has("kvlistValue")) {
-            addAttributes(name + '.', typed.path("kvlistValue").path("values"), fields);
-        } else if (typed.has("arrayValue")) {
-            addValue(name, typed.path("arrayValue").path("values").path(0), fields);
-        } else {
-            typed.forEach(value -> flatten(name, value, fields));
+        if (array.valueStream().anyMatch(element -> element.isContainerNode() || isObject(element.asText()))) {
+            paths.onList().accept(name, array.size());
         }
+        add(name, array.path(0));
+    }
+
+    private void noteText(String name, String text) {
+        if (isJson(text) && paths.opensText().test(name)) {
+            texts.add(Map.entry(name, text));
+        }
+    }
+
+    /** A client may have written a text, so its fields neither replace nor crowd out the record's own. One that only looks like JSON stays text. */
+    private JsonFields withTextsOpened() {
+        if (texts.isEmpty()) {
+            return this;
+        }
+        JsonFields opened = new JsonFields(new LinkedHashMap<>(fields), paths);
+        opened.batch = batch;
+        for (Map.Entry<String, String> text : texts) {
+            parse(text.getValue()).ifDecodedOrElse(json -> opened.add(text.getKey(), json), malformed -> {});
+        }
+        opened.fields.putAll(fields);
+        JsonFields all = opened.withTextsOpened();
+        // The records of a batch do not repeat the text that holds all of them.
+        all.batch()
+                .ifPresent(found -> texts.stream()
+                        .map(Map.Entry::getKey)
+                        .filter(name -> LogRecords.isInside(found.name() + '.', name))
+                        .forEach(all.fields::remove));
+        return all;
     }
 }

@@ -1,5 +1,8 @@
 package io.foreshard.logs;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Finds the objects in lines of JSON in any layout: one or several per line, spread over lines, or in an array. A broken object ends at the next line that
  * begins an object, and a line that is not JSON is passed on as it is. Not thread-safe.
@@ -12,6 +15,7 @@ public final class JsonSplitter {
     private final StringBuilder object = new StringBuilder();
     private long objectLine;
     private int depth;
+    private boolean hasUnindentedElements;
 
     /** Takes each part, with the number of the line in which it begins. */
     @FunctionalInterface
@@ -19,8 +23,54 @@ public final class JsonSplitter {
         void accept(long line, String part);
     }
 
+    static List<String> split(String text) {
+        List<String> parts = new ArrayList<>();
+        JsonSplitter splitter = new JsonSplitter();
+        Output out = (line, part) -> parts.add(part);
+        text.lines().forEach(line -> splitter.accept(0, line, out));
+        splitter.finish(out);
+        return parts;
+    }
+
     /** Passes on the parts that end with this line or before it. */
     public void accept(long line, String text, Output out) {
+        if (object.length() > MAX_OBJECT || (text.startsWith("{") && !awaitsElement())) {
+            releaseElements(out);
+            scanAlone(line, text, out);
+        } else {
+            hasUnindentedElements |= text.startsWith("{");
+            scan(line, text, out);
+        }
+    }
+
+    /** Passes on the object that is open, if there is one. Call it after the last line. */
+    public void finish(Output out) {
+        releaseElements(out);
+        endObject(out);
+    }
+
+    /** A wrapper may have each of its records at the beginning of a line. */
+    private boolean awaitsElement() {
+        int last = object.length() - 1;
+        while (last >= 0 && Character.isWhitespace(object.charAt(last))) {
+            last--;
+        }
+        return last >= 0 && "[,".indexOf(object.charAt(last)) >= 0;
+    }
+
+    /** The open object has turned out to be broken or too long, so the lines that were taken for its elements are objects of their own. */
+    private void releaseElements(Output out) {
+        if (hasUnindentedElements) {
+            List<String> lines = object.toString().lines().toList();
+            long line = objectLine;
+            reset();
+            for (String text : lines) {
+                scanAlone(line++, text, out);
+            }
+        }
+    }
+
+    private void scanAlone(long line, String text, Output out) {
         if (text.startsWith("{") || object.length() > MAX_OBJECT) {
             endObject(out);
         }
@@ -59,11 +109,15 @@ public final class JsonSplitter {
         }
     }
 
-    /** Passes on the object that is open, if there is one. Call it after the last line. */
-    public void endObject(Output out) {
+    private void endObject(Output out) {
         if (!object.isEmpty()) {
             out.accept(objectLine, object.toString());
         }
+        reset();
+    }
+
+    private void reset() {
+        hasUnindentedElements = false;
         object.setLength(0);
         depth = 0;
     }

@@ -1,9 +1,6 @@
 package io.foreshard.logs;
 
 import io.foreshard.configuration.AccessLogConfiguration;
-import io.foreshard.schemas.codec.Decoded;
-import io.foreshard.schemas.codec.RejectionReason;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,50 +16,19 @@ public interface LineFormat {
         return false;
     }
 
-    /** Returns the records in a line. JSON is recognized in every format, and its arrays and batches hold several records. */
-    default List<Decoded<Map<String, String>>> records(String line) {
-        if (JsonFields.isJson(line)) {
-            return JsonFields.records(line);
-        }
-        if (isHeader(line)) {
-            return List.of();
-        }
-        return List.of(fields(line)
-                .map(Decoded::of)
-                .orElseGet(() -> Decoded.rejected(
-                        RejectionReason.UNKNOWN_ENCODING,
-                        "the line " + LogText.quoted(line) + " is not JSON, nor does it match accessLogs.format")));
+    /** Whether a text that begins as JSON does is a row of this format nevertheless. */
+    default boolean beginsWithJsonCell(String text) {
+        return false;
     }
 
-    /** Divides a text into the parts that {@link #records} takes. */
+    /** Divides a text into the parts that {@link LogRecords#read} takes. */
     default List<String> rows(String text) {
         return text.lines().toList();
     }
 
-    /** Returns the records in a text that may have several lines or objects, as the batch of a shipper has. */
-    default List<Decoded<Map<String, String>>> recordsOfLines(String text) {
-        if (!JsonFields.isJson(text)) {
-            return LogText.isOneLine(text) ? records(text) : recordsOfParts(rows(text));
-        }
-        List<Decoded<Map<String, String>>> whole = JsonFields.records(text);
-        if (whole.size() != 1
-                || !(whole.get(0) instanceof Decoded.Rejected<?> rejected)
-                || rejected.reason() != RejectionReason.MALFORMED_JSON) {
-            return whole;
-        }
-        List<String> parts = new ArrayList<>();
-        JsonSplitter splitter = new JsonSplitter();
-        JsonSplitter.Output out = (line, part) -> parts.add(part);
-        text.lines().forEach(line -> splitter.accept(0, line, out));
-        splitter.endObject(out);
-        return recordsOfParts(parts);
-    }
-
-    private List<Decoded<Map<String, String>>> recordsOfParts(List<String> parts) {
-        return parts.stream()
-                .filter(part -> !part.isBlank())
-                .flatMap(part -> records(part.stripTrailing()).stream())
-                .toList();
+    /** Returns the format of what an envelope holds. The mapping's format describes the table instead if the envelope is one of its cells. */
+    static LineFormat insideEnvelope(AccessLogConfiguration mapping) {
+        return of(mapping.hasEnvelopeInCell() ? AccessLogConfiguration.NONE : mapping);
     }
 
     /** @throws IllegalArgumentException if the mapping names no known format */

@@ -57,13 +57,16 @@ class AccessRecordsTest {
     @TempDir
     private Path folder = Path.of("");
 
+    private final List<String> notes = new ArrayList<>();
+
     private AccessRecords records(String yaml) throws IOException {
         Path file = Files.writeString(folder.resolve("foreshard.yaml"), DEPLOYMENT + yaml);
         ForeshardConfiguration configuration = ConfigurationDocument.read(file).toConfiguration(Map.of());
         return new AccessRecords(
                 AccessRecords.mappingOf(configuration),
                 configuration.regions(),
-                new AccessEventDecoder(SchemaSource.NONE));
+                new AccessEventDecoder(SchemaSource.NONE),
+                notes::add);
     }
 
     private static String read(AccessRecords records, String topic, byte[] value) {
@@ -182,8 +185,7 @@ class AccessRecordsTest {
                 both + "\nUNKNOWN_ENCODING the line 'cut' is not JSON, nor does it match accessLogs.format",
                 read(NGINX, LINE + "\n" + other + "\ncut"));
         String envelope = "{\"message\":\"" + (LINE + "\\n" + other).replace("\"", "\\\"") + "\"}";
-        assertTrue(read(NGINX + "  envelope: message", envelope)
-                .startsWith("UNKNOWN_ENCODING the envelope holds a batch"));
+        assertEquals(both, read(NGINX + "  envelope: message", envelope));
     }
 
     @Test
@@ -230,6 +232,33 @@ class AccessRecordsTest {
     }
 
     @Test
+    void optionalFieldsCostNoAccessAndAreNotedOnce() throws IOException {
+        String yaml =
+                "accessLogs: {format: csv, columns: [time, who, region, method, sku, took], customer: who, item: sku, defaultItem: cart, duration: took}";
+        assertEquals(
+                TWO,
+                read(
+                        yaml,
+                        "1767225600,a,eu-west,GetCart,,soon\n1767225600,b,eu-west,REPORT," + "x".repeat(70_000)
+                                + ",3ms"));
+        assertEquals(3, notes.size(), notes::toString);
+    }
+
+    @Test
+    void foreshardsOwnJsonStillNeedsAKnownOperation() throws IOException {
+        String own =
+                "{\"customerId\":\"a\",\"itemId\":\"b\",\"timestamp\":1767225600000,\"region\":\"eu-west\",\"operation\":\"SCAN\"}";
+        assertEquals("INVALID_FIELD operation is 'SCAN'; expected READ or WRITE", read(NGINX, own));
+    }
+
+    @Test
+    void aListWithoutTheTimeStandsForItsFirstElementWithANote() throws IOException {
+        String json = "{\"time\":1767225600,\"region\":\"eu-west\",\"users\":[{\"id\":\"a\"},{\"id\":\"b\"}]}";
+        assertEquals("a:* 2026-01-01T00:00:00Z eu-west READ", read("accessLogs: {customer: users.id}", json));
+        assertTrue(notes.get(0).startsWith("Only the first customer of the list 'users'"), notes::toString);
+    }
+
+    @Test
     void aLineOfTextMayBeginWithABracket() throws IOException {
         String yaml = "accessLogs: {format: '[$time_iso8601] $who $region', customer: who}";
         assertEquals(TWO, read(yaml, "[2026-01-01T00:00:00Z] a eu-west\n[2026-01-01T00:00:00Z] b eu-west"));
@@ -246,7 +275,8 @@ class AccessRecordsTest {
         String wrapper =
                 IntStream.range(0, 1000).mapToObj(i -> "\"f" + i + "\":1,").collect(Collectors.joining());
         String batch = "{" + wrapper + "\"records\":[{\"time\":1}" + ",{}".repeat(100_000) + "]}";
-        assertTrue(read("accessLogs: {customer: tenant}", batch).startsWith("OVERSIZE a batch of more than"));
+        assertTrue(read("accessLogs: {customer: tenant, time: records.time}", batch)
+                .startsWith("OVERSIZE a batch of more than"));
     }
 
     @Test

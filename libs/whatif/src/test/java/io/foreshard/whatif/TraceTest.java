@@ -103,9 +103,10 @@ class TraceTest {
         assertTrue(report.contains("line 4: malformed JSON"), report);
 
         AccessLog table = read(PLAIN + "1767254402000,Zoë,us-east,x,SCAN\nsoon,a,b,c,\n");
-        assertEquals(EXPECTED, table.accesses());
-        assertEquals(2, table.skipped().count());
-        assertTrue(table.skipped().toString().contains("line 4: operation is 'SCAN'"), table.skipped()::toString);
+        assertEquals(EXPECTED, table.accesses().subList(0, 2));
+        assertEquals(3, table.accesses().size(), "an unknown operation costs no access");
+        assertEquals(1, table.skipped().count());
+        assertTrue(table.skipped().toString().contains("line 5: the time is 'soon'"), table.skipped()::toString);
     }
 
     @Test

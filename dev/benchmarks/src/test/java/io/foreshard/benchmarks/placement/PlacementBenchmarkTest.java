@@ -163,12 +163,12 @@ class PlacementBenchmarkTest {
     @Test
     void badInputIsNamedInOneLine() throws IOException {
         Path out = folder.resolve("out.csv");
-        assertEquals(2, run(write("a.csv", List.of(START + ",c1,eu")), out));
+        assertEquals(2, run(write("a.csv", List.of(START + ",c1,?,doc")), out));
         assertEquals(2, run(write("c.csv", List.of("soon,c1,eu,doc")), out));
         assertEquals(2, run(write("d.csv", List.of()), out));
         assertEquals(2, run(write("e.csv", List.of(START + ",c1,eu,doc")), out, "--cost=0"));
         List<String> lines = printed.toString().lines().toList();
-        assertTrue(lines.get(0).contains("a.csv line 2: no item: the field 'data_item' is empty"), lines.get(0));
+        assertTrue(lines.get(0).contains("a.csv line 2: region '?' is not the name of a region"), lines.get(0));
         assertTrue(lines.get(1).contains("c.csv line 2: the time is 'soon'; expected a time"), lines.get(1));
         assertTrue(lines.get(2).endsWith("d.csv holds no accesses"), lines.get(2));
         assertTrue(lines.get(3).startsWith("--cost"), lines.get(3));

@@ -1,6 +1,7 @@
 package io.foreshard.whatif.files;
 
 import io.foreshard.logs.CsvFormat;
+import io.foreshard.whatif.files.Rows.Row;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,7 +31,10 @@ final class CsvRows implements Rows {
                     ? format.restOfRow(text, lines.peek(CsvFormat.MAX_LINES_PER_ROW))
                     : List.of();
             lines.skip(rest.size());
-            format.records(CsvFormat.joined(text, rest)).forEach(fields -> rows.add(new Row(line, fields)));
+            String row = CsvFormat.joined(text, rest);
+            if (!format.isHeader(row)) {
+                rows.add(new Row(line, format, row));
+            }
         }
         return true;
     }

@@ -2,6 +2,7 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.logs.JsonSplitter;
 import io.foreshard.logs.LineFormat;
+import io.foreshard.whatif.files.Rows.Row;
 import java.io.IOException;
 import java.util.List;
 
@@ -19,11 +20,11 @@ final class JsonRows implements Rows {
 
     @Override
     public boolean readInto(List<Row> rows) throws IOException {
-        JsonSplitter.Output out =
-                (line, part) -> format.records(part).forEach(fields -> rows.add(new Row(line, fields)));
+        JsonSplitter.Output out = (line, part) -> rows.add(
+                part.length() > BoundedLines.MAX_LENGTH ? Row.oversize(line, "object") : new Row(line, format, part));
         String text = lines.next();
         if (text == null) {
-            splitter.endObject(out);
+            splitter.finish(out);
         } else {
             splitter.accept(lines.number(), text, out);
         }

@@ -3,8 +3,11 @@ package io.foreshard.whatif.files;
 import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
 import io.foreshard.logs.AccessMapping;
+import io.foreshard.logs.AccessRecords;
 import io.foreshard.logs.AddressDatabase;
 import io.foreshard.logs.CountryCodes;
+import io.foreshard.logs.LogRecords;
+import io.foreshard.logs.MappingNotes;
 import io.foreshard.logs.RegionNames;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.AccessEvent;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipException;
@@ -45,6 +49,7 @@ public final class LogFiles implements Closeable {
     private final List<Kind> kinds = new ArrayList<>();
     private final CountryCodes countryCodes = new CountryCodes();
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final MappingNotes notes = new MappingNotes(first -> {});
 
     /** A pipe cannot be opened again. */
     private final Map<LogFile, OpenLog> pipes = new HashMap<>();
@@ -109,9 +114,10 @@ public final class LogFiles implements Closeable {
         return countryCodes;
     }
 
-    /** Returns the questions in spite of which {@link #read} has taken a field. */
+    /** Returns the questions in spite of which {@link #read} has taken a field, and a note for each kind of optional field that it could not use. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Stream.concat(warnings.stream(), notes.summary().stream().map(VisibleText::of))
+                .toList();
     }
 
     private void sample(LogFile file, int count) throws IOException {
@@ -125,9 +131,9 @@ public final class LogFiles implements Closeable {
         if (rows.isEmpty()) {
             return;
         }
-        List<Map<String, String>> records = new ArrayList<>();
-        rows.stream().limit(count).forEach(row -> row.fields().ifDecodedOrElse(records::add, rejected -> {}));
-        Set<String> names = new LogSample(records).names();
+        LogSample sample = new BatchGuess(log, options, doubt -> warnings.add(VisibleText.of(doubt))).sample(count);
+        List<Map<String, String>> records = sample.records();
+        Set<String> names = sample.names();
         Kind kind = kinds.stream()
                 .filter(known ->
                         known.admits(file, log.format(), names) && !needOwnMappings(known, file, records, names))
@@ -169,17 +175,17 @@ public final class LogFiles implements Closeable {
 
     private void readWithoutRecords(Kind kind) throws IOException {
         for (LogFile file : kind.files()) {
-            readRows(
+            readRecords(
                     file,
-                    row -> row.fields()
-                            .ifDecodedOrElse(
-                                    late -> skipped.add(
-                                            file.path(),
-                                            row.line(),
-                                            new Decoded.Rejected<>(
-                                                    RejectionReason.UNKNOWN_ENCODING,
-                                                    "none of the file's first rows is a record")),
-                                    why -> skipped.add(file.path(), row.line(), why)));
+                    LogRecords.plain(),
+                    (record, line) -> skipped.add(
+                            file.path(),
+                            line,
+                            record instanceof Decoded.Rejected<?> why
+                                    ? why
+                                    : new Decoded.Rejected<>(
+                                            RejectionReason.UNKNOWN_ENCODING,
+                                            "none of the file's first rows is a record")));
         }
     }
 
@@ -201,27 +207,29 @@ public final class LogFiles implements Closeable {
         onMapping.accept(completed);
         guess.warnings().forEach(warning -> warnings.add(VisibleText.of(warning)));
         RegionNames regions = guess.regionNames();
-        AccessMapping mapping = new AccessMapping(completed, regions).skippingPlaceholders();
+        AccessMapping mapping = new AccessMapping(completed, regions, notes).skippingPlaceholders();
         for (LogFile file : kind.files()) {
-            readRows(
-                    file,
-                    row -> row.fields()
-                            .ifDecodedOrElse(
-                                    fields -> mapping.map(fields, file.region())
-                                            .ifPresentOrElse(
-                                                    access -> access.ifDecodedOrElse(
-                                                            onAccess, why -> skipped.add(file.path(), row.line(), why)),
-                                                    skipped::addExcluded),
-                                    why -> skipped.add(file.path(), row.line(), why)));
+            readAccesses(file, mapping, onAccess);
         }
         countryCodes.addAll(regions.countryCodes());
     }
 
-    private void readRows(LogFile file, Consumer<Row> onRow) throws IOException {
+    private void readAccesses(LogFile file, AccessMapping mapping, Consumer<AccessEvent> onAccess) throws IOException {
+        readRecords(file, mapping.records(), (record, line) -> {
+            AccessRecords.Receiver out =
+                    access -> access.ifDecodedOrElse(onAccess, why -> skipped.add(file.path(), line, why));
+            record.ifDecodedOrElse(
+                    fields -> mapping.map(fields, file.region(), out, skipped::addExcluded),
+                    why -> skipped.add(file.path(), line, why));
+        });
+    }
+
+    private void readRecords(LogFile file, LogRecords reader, ObjLongConsumer<Decoded<Map<String, String>>> onRecord)
+            throws IOException {
         OpenLog pipe = pipes.remove(file);
         naming(file, () -> {
             try (OpenLog log = pipe != null ? pipe : new OpenLog(file.path(), options.mapping(), 0)) {
-                log.readAll(onRow);
+                log.readAll(reader, onRecord);
             }
         });
     }

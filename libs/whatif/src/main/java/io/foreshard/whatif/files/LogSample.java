@@ -2,8 +2,11 @@ package io.foreshard.whatif.files;
 
 import io.foreshard.configuration.LogField;
 import io.foreshard.logs.AccessMapping;
+import io.foreshard.logs.JsonFields;
+import io.foreshard.logs.LogRecords;
 import io.foreshard.logs.LogText;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The first records of a log, in which fields are looked for by their names and values. Immutable. */
@@ -32,6 +36,33 @@ final class LogSample {
     /** The names of all fields, in the order in which they occur. */
     Set<String> names() {
         return names;
+    }
+
+    /** Returns the same records with some of their fields. */
+    LogSample only(Predicate<String> isKept) {
+        Set<String> kept = names.stream().filter(isKept).collect(Collectors.toSet());
+        if (kept.size() == names.size()) {
+            return this;
+        }
+        List<Map<String, String>> narrowed = new ArrayList<>();
+        for (Map<String, String> record : records) {
+            Map<String, String> copy = new LinkedHashMap<>(record);
+            copy.keySet().retainAll(kept);
+            narrowed.add(copy);
+        }
+        return new LogSample(narrowed);
+    }
+
+    /** Returns the same records without the texts that are JSON, and without the fields inside them. */
+    LogSample withoutJsonTexts() {
+        List<LogField> texts =
+                fields().filter(field -> count(field, JsonFields::isJson) > 0).toList();
+        Set<String> whole = texts.stream()
+                .filter(text -> mostly(text, JsonFields::isJson))
+                .map(LogField::name)
+                .collect(Collectors.toSet());
+        return only(name ->
+                !whole.contains(name) && texts.stream().noneMatch(text -> LogRecords.isInside(name, text.name())));
     }
 
     Stream<LogField> fields() {

@@ -7,19 +7,24 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.LogField;
 import io.foreshard.logs.AccessMapping;
 import io.foreshard.logs.AddressDatabase;
+import io.foreshard.logs.JsonFields;
 import io.foreshard.logs.LineFormat;
+import io.foreshard.logs.LogRecords;
 import io.foreshard.logs.LogText;
 import io.foreshard.logs.LogTime;
 import io.foreshard.logs.RegionNames;
 import io.foreshard.schemas.codec.Decoded;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Completes a mapping from the first records of a log, by the names and the values of its fields. What is not obvious becomes a question or a warning. For one use by one thread. */
@@ -47,7 +52,9 @@ final class MappingGuess {
     private final AddressDatabase addresses;
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final Set<String> listsInEnvelope = new HashSet<>();
     private AccessLogConfiguration mapping;
+    private final LogSample unopened;
     private LogSample sample;
 
     /**
@@ -64,14 +71,15 @@ final class MappingGuess {
         this.addresses = addresses;
         this.options = options;
         this.mapping = mapping;
-        this.sample = new LogSample(records);
+        this.unopened = new LogSample(records);
+        this.sample = unopened;
         this.needsRegion = files.get(0).region() == null;
         this.takesFallbacks = files.stream().anyMatch(LogFile::isNamed);
     }
 
     /** @throws IllegalArgumentException listing the log's fields, if one that is needed cannot be guessed, or one that was named is not there */
     AccessLogConfiguration complete() {
-        LogSample outer = sample;
+        LogSample outer = sample.withoutJsonTexts();
         openEnvelopes();
         LogField given = mapping.customerOrNull();
         boolean fits = given != null && sample.names().contains(given.name());
@@ -101,26 +109,40 @@ final class MappingGuess {
     }
 
     private void openEnvelopes() {
-        LineFormat format = LineFormat.of(mapping);
-        Predicate<String> isRecord =
-                line -> format.records(line.strip()).stream().anyMatch(Decoded.Value.class::isInstance);
+        LineFormat format = LineFormat.insideEnvelope(mapping);
+        Predicate<String> isRecord = line ->
+                LogRecords.plain().ofRow(format, line.strip()).stream().anyMatch(Decoded.Value.class::isInstance);
         boolean plain = sample.named(CustomerGuess.OWN_CUSTOMERS).findAny().isPresent()
                 || !mapping.format().equals("auto");
         if (mapping.envelopeOrNull() == null && mapping.customerOrNull() == null && !plain) {
-            sample.named(ENVELOPES)
+            inOrder(sample.named(ENVELOPES), nestedEnvelopes())
                     .filter(field -> sample.mostly(field, isRecord))
                     .findFirst()
                     .ifPresent(field -> mapping = mapping.with("envelope", field.name()));
         }
         List<Map<String, String>> inner = new ArrayList<>();
+        LogRecords reader = LogRecords.exploring(List.of(), listsInEnvelope::add);
         for (Map<String, String> record : sample.records()) {
-            AccessMapping.unwrap(record, mapping.envelopeOrNull(), format)
-                    .ifPresent(fields -> fields.ifDecodedOrElse(inner::add, rejected -> {}));
+            reader.unwrap(record, mapping.envelopeOrNull(), format)
+                    .forEach(fields -> fields.ifDecodedOrElse(inner::add, rejected -> {}));
         }
         sample = inner.isEmpty() ? sample : new LogSample(inner);
     }
 
+    /** The records of a batch have their envelope behind the batch's name. It is only opened if the customer is nowhere else. */
+    private Stream<LogField> nestedEnvelopes() {
+        LogField given = options.fields().get("customer");
+        return sample.endingIn(ENVELOPES)
+                .filter(envelope -> given == null
+                        ? new CustomerGuess(sample).guess().fields().isEmpty()
+                        : nameInLog(given).isEmpty());
+    }
+
     private void forgetFields() {
+        if (mapping.hasEnvelopeInCell()) {
+            mapping = mapping.with("envelope", null);
+            sample = unopened;
+        }
         for (String option : List.of("only", "customer", "item", "time", "region", "operation", "duration")) {
             mapping = mapping.with(option, null);
         }
@@ -129,35 +151,83 @@ final class MappingGuess {
 
     /** Takes a field from the command line, under the name that it has in the log. */
     private void take(String option, LogField field) {
-        Optional<String> name = sample.names().contains(field.name())
-                ? Optional.of(field.name())
-                : sample.named(List.of(field.name())).map(LogField::name).findFirst();
+        Optional<String> name = nameInLog(field);
         if (name.isEmpty()) {
             problems.add("--" + option + " names " + LogText.quoted(field.name()) + ", which is none of them.");
         }
         mapping = mapping.with(option, new LogField(name.orElse(field.name()), field.pattern()));
     }
 
+    /** The levels in front of a name may be left out, if only one field ends in it. */
+    private Optional<String> nameInLog(LogField field) {
+        if (sample.names().contains(field.name())) {
+            return Optional.of(field.name());
+        }
+        List<String> nested = sample.names().stream()
+                .filter(name -> name.endsWith('.' + field.name()))
+                .toList();
+        return sample.named(List.of(field.name()))
+                .map(LogField::name)
+                .findFirst()
+                .or(() -> nested.size() == 1 ? Optional.of(nested.get(0)) : Optional.empty());
+    }
+
+    /** JSON inside a text may be the body of a request, so its fields are only candidates where the preferred ones give no result. */
+    private Guess preferring(LogSample preferred, Function<LogSample, Guess> guessing) {
+        Guess guess = guessing.apply(preferred);
+        return guess.isAnswer() || guess.fallback() != null ? guess : guessing.apply(sample);
+    }
+
     /** @param configured whether foreshard.yaml maps this log; then an option that it leaves out means what it means to the analyzer */
     private void guessFields(LogSample outer, boolean configured) {
-        require("customer", mapping.customerOrNull(), () -> new CustomerGuess(sample).guess());
+        LogSample own = sample.withoutJsonTexts();
+        require(
+                "customer",
+                mapping.customerOrNull(),
+                () -> preferring(own, fields -> new CustomerGuess(fields).guess()));
+        LogField customer = mapping.customerOrNull();
+        boolean isInText = customer != null
+                && !own.names().contains(customer.name())
+                && sample.count(LogField.named(customer.name()), JsonFields::isJson) == 0;
+        LogSample near = isInText ? sample : own;
+        LogTime clock = new LogTime(mapping.timeFormat(), mapping.timeZone());
         require(
                 "time",
                 mapping.timeOrNull(),
-                () -> new TimeGuess(sample, new LogTime(mapping.timeFormat(), mapping.timeZone())).guess(outer));
+                () -> preferring(
+                        withoutOtherLists(near, customer), fields -> new TimeGuess(fields, clock).guess(outer)));
         if (needsRegion) {
-            require("region", mapping.regionOrNull(), () -> regionGuess().guess());
+            require(
+                    "region",
+                    mapping.regionOrNull(),
+                    () -> preferring(near, fields -> regionGuess(fields).guess()));
             if (mapping.regionOrNull() == null) {
-                regionGuess().addressField().ifPresent(this::explainAddresses);
+                regionGuess(sample).addressField().ifPresent(this::explainAddresses);
             }
         }
+        guessOptionalFields(near, configured);
+    }
+
+    /** The time decides which list is a batch, so the lists of an envelope that lack the customer come last. */
+    private LogSample withoutOtherLists(LogSample fields, @Nullable LogField customer) {
+        return fields.only(name -> customer == null
+                || listsInEnvelope.stream()
+                        .noneMatch(list ->
+                                LogRecords.isInside(name, list) && !LogRecords.isInside(customer.name(), list)));
+    }
+
+    private void guessOptionalFields(LogSample near, boolean configured) {
         if (options.countsRefused() && !options.fields().containsKey("only")) {
             mapping = mapping.with("only", null);
         } else if (mapping.onlyOrNull() == null && !configured) {
-            guessStatus();
+            guessStatus(near);
         }
         if (!configured && mapping.itemOrNull() == null) {
-            mapping = mapping.with("item", sample.named(ITEMS).findFirst().orElse(null));
+            mapping = mapping.with(
+                    "item",
+                    inOrder(near.named(ITEMS), near.named(itemsBesideCustomer()))
+                            .findFirst()
+                            .orElse(null));
         }
         if (!configured && mapping.operationOrNull() == null) {
             Predicate<String> isVerb = verb -> AccessMapping.operation(verb).isPresent();
@@ -166,7 +236,7 @@ final class MappingGuess {
                             sample.named(List.of("operation"))
                                     .filter(field ->
                                             sample.values(field).stream().allMatch(isVerb)),
-                            sample.endingIn(OPERATIONS).filter(field -> sample.mostly(field, isVerb)))
+                            near.endingIn(OPERATIONS).filter(field -> sample.mostly(field, isVerb)))
                     .findFirst()
                     .ifPresent(field -> mapping = mapping.with("operation", field));
         }
@@ -174,6 +244,18 @@ final class MappingGuess {
         if (time != null && mapping.timeFormat().equals("auto") && TimeGuess.beginsAtZero(sample.values(time))) {
             mapping = mapping.with("timeFormat", "milliseconds");
         }
+    }
+
+    /** In a batch or a text, the item's name begins as those of the customer and the region do. */
+    private List<String> itemsBesideCustomer() {
+        LogField customer = mapping.customerOrNull();
+        LogField region = mapping.regionOrNull();
+        String level = customer == null
+                ? ""
+                : customer.name().substring(0, customer.name().lastIndexOf('.') + 1);
+        return region == null || region.name().startsWith(level)
+                ? ITEMS.stream().map(item -> level + item).toList()
+                : List.of();
     }
 
     private void explainAddresses(LogField field) {
@@ -186,7 +268,7 @@ final class MappingGuess {
     }
 
     /** A request that was refused has not used the customer's data, and a scanner must not move it. */
-    private void guessStatus() {
+    private void guessStatus(LogSample near) {
         LogField customer = mapping.customerOrNull();
         if (customer == null) {
             return;
@@ -197,11 +279,14 @@ final class MappingGuess {
                                 .count()
                         * 10
                 > accesses * 9;
-        inOrder(sample.named(STATUSES), sample.endingIn(STATUSES))
+        inOrder(near.named(STATUSES), near.endingIn(STATUSES))
                 .filter(field -> !LogSample.hasWord(field, OF_OTHER_SERVERS))
                 .filter(holdsStatuses)
                 .findFirst()
-                .ifPresent(field -> mapping = mapping.with("only", part(field, "^[123]")));
+                .map(field -> part(
+                        field,
+                        "^[123]" + (sample.pairs(customer, field).size() < accesses ? AccessMapping.OR_MISSING : "")))
+                .ifPresent(only -> mapping = mapping.with("only", only));
     }
 
     private void require(String option, @Nullable LogField given, Supplier<Guess> guessing) {
@@ -243,10 +328,10 @@ final class MappingGuess {
     }
 
     RegionNames regionNames() {
-        return regionGuess().names(mapping.regionOrNull());
+        return regionGuess(sample).names(mapping.regionOrNull());
     }
 
-    private RegionGuess regionGuess() {
-        return new RegionGuess(sample, options.regions(), mapping.aliases(), addresses);
+    private RegionGuess regionGuess(LogSample fields) {
+        return new RegionGuess(fields, options.regions(), mapping.aliases(), addresses);
     }
 }

@@ -4,22 +4,26 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.logs.CsvFormat;
 import io.foreshard.logs.JsonFields;
 import io.foreshard.logs.LineFormat;
+import io.foreshard.logs.LogRecords;
 import io.foreshard.schemas.codec.Decoded;
-import io.foreshard.schemas.codec.RejectionReason;
 import io.foreshard.whatif.files.Rows.Row;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** A file whose format has been recognized, and whose first rows have been read. Not thread-safe. */
 final class OpenLog implements Closeable {
 
     /** The kind of file is decided by so many lines. */
     private static final int SAMPLE_LINES = 200;
+
+    /** Each row may be a page with thousands of records. */
+    private static final int MAX_SAMPLE_CHARACTERS = 1 << 23;
 
     private final Lines lines;
     private final Opened opened;
@@ -29,20 +33,25 @@ final class OpenLog implements Closeable {
     private record Opened(Rows rows, AccessLogConfiguration mapping) {}
 
     OpenLog(Path file, AccessLogConfiguration mapping, int sampleRows) throws IOException {
-        lines = Lines.open(
-                file,
-                line -> ahead.add(new Row(
-                        line,
-                        Decoded.rejected(RejectionReason.OVERSIZE, "the line has more than 16 million characters"))));
+        lines = Lines.open(file, line -> ahead.add(Row.oversize(line, "line")));
         try {
             opened = open(lines, mapping);
-            boolean more = true;
-            while (more && ahead.size() < sampleRows) {
-                more = opened.rows().readInto(ahead);
-            }
+            readAhead(sampleRows);
         } catch (IOException | RuntimeException e) {
             lines.close();
             throw e;
+        }
+    }
+
+    private void readAhead(int rows) throws IOException {
+        long characters = 0;
+        boolean more = true;
+        while (more && ahead.size() < rows && characters < MAX_SAMPLE_CHARACTERS) {
+            int before = ahead.size();
+            more = opened.rows().readInto(ahead);
+            characters += ahead.subList(before, ahead.size()).stream()
+                    .mapToLong(Row::length)
+                    .sum();
         }
     }
 
@@ -55,9 +64,27 @@ final class OpenLog implements Closeable {
         return List.copyOf(ahead);
     }
 
-    void readAll(Consumer<Row> onRow) throws IOException {
+    /** Returns up to so many records of the first rows. */
+    List<Map<String, String>> firstRecords(LogRecords reader, int count) {
+        List<Map<String, String>> records = new ArrayList<>();
+        for (int i = 0; i < ahead.size() && records.size() < count; i++) {
+            ahead.get(i).read(reader, record -> {
+                record.ifDecodedOrElse(records::add, rejected -> {});
+                return records.size() < count;
+            });
+        }
+        return records;
+    }
+
+    /** Passes on each record, with the line in which its row begins. */
+    void readAll(LogRecords reader, ObjLongConsumer<Decoded<Map<String, String>>> onRecord) throws IOException {
         do {
-            ahead.forEach(onRow);
+            for (Row row : ahead) {
+                row.read(reader, record -> {
+                    onRecord.accept(record, row.line());
+                    return true;
+                });
+            }
             ahead.clear();
         } while (opened.rows().readInto(ahead) || !ahead.isEmpty());
     }
@@ -110,13 +137,14 @@ final class OpenLog implements Closeable {
                 .filter(line -> !line.isBlank() && !line.startsWith("#") && !line.startsWith("//"))
                 .toList();
         String start = filled.isEmpty() ? "" : filled.get(0).strip();
-        return start.startsWith("{")
+        return JsonFields.isJson(start)
                 || (start.startsWith("[")
                         && start.substring(1)
                                 .strip()
                                 .replaceFirst("^[{\\]].*", "")
                                 .isEmpty())
-                || filled.stream().filter(JsonFields::isObject).count() * 2 > filled.size();
+                || (filled.stream().filter(JsonFields::isObject).count() * 2 > filled.size()
+                        && !TableLayout.hasJsonInFirstColumn(filled));
     }
 
     /** Such a table is no logfmt, even if its first column holds pairs. A stray line with some commas makes no table. */
@@ -149,7 +177,7 @@ final class OpenLog implements Closeable {
         return rows -> {
             String line = lines.next();
             if (line != null && !line.isBlank()) {
-                format.records(line.strip()).forEach(fields -> rows.add(new Row(lines.number(), fields)));
+                rows.add(new Row(lines.number(), format, line.strip()));
             }
             return line != null;
         };
@@ -158,7 +186,10 @@ final class OpenLog implements Closeable {
     /** Returns the mapping with the format of a table, so that it is complete for the analyzer, which never sees a header. */
     private static AccessLogConfiguration describe(TableLayout layout, AccessLogConfiguration mapping) {
         List<String> standard = CsvFormat.CLOUDFRONT;
-        AccessLogConfiguration table = mapping.with("envelope", null).with("separator", ",");
+        AccessLogConfiguration table = mapping.with("separator", ",");
+        if (!mapping.with("columns", layout.columns()).hasEnvelopeInCell()) {
+            table = table.with("envelope", null);
+        }
         if (layout.separator() != '\t') {
             return table.with("format", "csv")
                     .with("separator", String.valueOf(layout.separator()))

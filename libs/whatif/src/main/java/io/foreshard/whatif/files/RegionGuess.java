@@ -79,6 +79,13 @@ record RegionGuess(
     private static final Pattern CONTINENT =
             Pattern.compile("(?i)(eu|us|ap|na|sa|emea|apac|amer|latam|europe|asia|americas?)([ _-].*|[0-9].*)?");
 
+    /** Whether any field is named like a region, a place or an address. */
+    static boolean hasCandidate(LogSample sample) {
+        return Stream.of(List.of("region"), PLACES, ADDRESSES)
+                .flatMap(sample::endingIn)
+                .anyMatch(sample::isUsed);
+    }
+
     Guess guess() {
         RegionNames known = RegionNames.of(regionsOrAreas(), aliases).locatingBy(addresses);
         return byValues(known).orFirstOf(() -> byName(known), this::isClearlyWorse);

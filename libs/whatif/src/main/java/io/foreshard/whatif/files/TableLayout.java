@@ -1,6 +1,7 @@
 package io.foreshard.whatif.files;
 
 import io.foreshard.logs.CsvFormat;
+import io.foreshard.logs.JsonFields;
 import io.foreshard.logs.LogTime;
 import java.time.ZoneOffset;
 import java.util.Comparator;
@@ -56,7 +57,24 @@ record TableLayout(char separator, List<String> columns, int linesAbove) {
                 return Optional.of(new TableLayout(w3cSeparator(lines), columns, i + 1));
             }
         }
+        if (isOneColumnOfJson(lines)) {
+            return Optional.of(new TableLayout(',', new CsvFormat(',', List.of()).cells(lines.get(0)), 1));
+        }
         return belowTitles(lines, new CsvFormat(separator(lines), List.of()));
+    }
+
+    private static boolean isOneColumnOfJson(List<String> lines) {
+        return lines.size() > 1
+                && lines.get(0).matches("[^,;|\t{]+")
+                && new CsvFormat(',', List.of())
+                        .unquoted(lines.get(1))
+                        .filter(cells -> cells.size() == 1 && JsonFields.isJson(cells.get(0)))
+                        .isPresent();
+    }
+
+    /** Whether lines that begin as JSON does are the rows of a table below its header. */
+    static boolean hasJsonInFirstColumn(List<String> lines) {
+        return lines.size() > 1 && new CsvFormat(separator(lines), List.of()).beginsWithJsonCell(lines.get(1));
     }
 
     /** Returns the columns that a line such as {@code #Fields: date time} names, and none for any other line. */

@@ -87,6 +87,10 @@ record TimeGuess(LogSample sample, LogTime clock) {
         return orAnother.orFirstOf(times::stream, (field, rival) -> !isOfAccess(field) && isOfAccess(rival));
     }
 
+    static boolean isNamedAsTime(LogField field) {
+        return LogSample.hasWord(field, Set.of("timestamp", "time", "ts", "datetime", "date", "at", "start"));
+    }
+
     private static boolean isOfAccess(LogField field) {
         return !LogSample.hasWord(field, OF_OTHER_EVENTS);
     }
