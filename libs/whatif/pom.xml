@@ -11,7 +11,7 @@
   </parent>
   <artifactId>foreshard-whatif</artifactId>
   <name>Foreshard :: whatif</name>
-  <description>Replays an access log against placement rules and compares what they would have cost</description>
+  <description>The commands that replay an access log without any server: whatif and analyze</description>
 
   <dependencies>
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-runtime</artifactId></dependency>
@@ -23,6 +23,7 @@
     <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-report</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><scope>runtime</scope></dependency>
   </dependencies>

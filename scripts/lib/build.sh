@@ -105,3 +105,11 @@ show_progress() {
 class_path() {
     printf '%s:%s\n' "$project/$1/target/classes" "$(cat "$project/$1/target/classpath.txt")"
 }
+
+# replay CLASS ARGUMENT...: runs a command that replays a log. It needs only a small part of the build, and nothing that is specific to Linux.
+replay() {
+    needs_only_java=yes
+    build libs/whatif
+    # shellcheck disable=SC2086
+    exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms128m -Xmn64m -XX:MaxRAMPercentage=50 ${JAVA_OPTS:-} -cp "$(class_path libs/whatif)" "$@"
+}

@@ -16,7 +16,7 @@ final class CommandGroups {
     private static final List<Group> GROUPS = List.of(
             new Group(
                     "Most users need these commands",
-                    List.of("whatif", "init", "status", "explain", "migrate", "pause", "policy", "tables")),
+                    List.of("analyze", "whatif", "init", "status", "explain", "migrate", "pause", "policy", "tables")),
             new Group("To look closer", List.of("check", "history", "migrations", "map", "ledger", "tail")),
             new Group("To control moves", List.of("resume", "hold", "cancel", "reverse", "retry", "limit")),
             new Group("To manage data and the deployment", List.of("adopt", "erase", "drain", "reload")),

@@ -28,6 +28,7 @@ import io.foreshard.runtime.VersionProvider;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.whatif.WhatIf;
+import io.foreshard.whatif.analyze.Analyze;
 import java.io.PrintWriter;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         description = "Sets up, inspects and controls a Foreshard deployment.",
         subcommands = {
+            Analyze.class,
             WhatIf.class,
             Checkup.Init.class,
             Checkup.Check.class,

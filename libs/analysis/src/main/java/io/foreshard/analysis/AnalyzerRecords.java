@@ -4,6 +4,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Anomaly;
+import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
@@ -49,12 +50,13 @@ public final class AnalyzerRecords {
                 .setObserved(item.state().counts(first, OBSERVED_WINDOWS).entrySet().stream()
                         .map(counts -> new ObservedDemand(counts.getKey().name(), counts.getValue()))
                         .toList())
-                .setScore(assessment == null ? null : withFullModelNames(item, score(item.id(), assessment, "query")))
+                .setScore(assessment == null ? null : describedScore(item, assessment))
                 .build();
     }
 
     /** Published scores name only the kind of a model, so that readers can group by it, unless {@code analyzer.forecastModel} asks for that model. */
-    private static MobilityScore withFullModelNames(ItemContext item, MobilityScore score) {
+    static MobilityScore describedScore(ItemContext item, Assessment assessment) {
+        MobilityScore score = score(item.id(), assessment, "query");
         List<RegionForecast> forecasts = score.getForecasts().stream()
                 .map(forecast -> RegionForecast.newBuilder(forecast)
                         .setModel(item.state()
@@ -115,6 +117,23 @@ public final class AnalyzerRecords {
                 .setModel("none")
                 .setAccesses(0)
                 .build();
+    }
+
+    /** Reads the forecasts of a score back. */
+    public static ExpectedDemand expectedDemand(MobilityScore score) {
+        return ExpectedDemand.of(
+                score.getWindowEnd(),
+                score.getWindowMillis(),
+                score.getForecasts().stream()
+                        .map(forecast -> new io.foreshard.core.forecast.RegionForecast(
+                                new Region(forecast.getRegion()),
+                                forecast.getMean(),
+                                forecast.getLower(),
+                                forecast.getUpper(),
+                                forecast.getModel(),
+                                forecast.getWindowMeans(),
+                                forecast.getAccessWeight()))
+                        .toList());
     }
 
     private static List<RegionForecast> forecasts(Assessment assessment) {

@@ -18,6 +18,7 @@ import io.foreshard.core.mobility.RunChange;
 import io.foreshard.core.mobility.ScoreTrigger;
 import io.foreshard.core.window.WindowSize;
 import io.foreshard.schemas.ItemDemand;
+import io.foreshard.schemas.MobilityScore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -183,7 +184,7 @@ public final class ItemEvaluation {
         (facts.runs().isEmpty() ? run.stream().toList() : facts.runs()).forEach(runs::changed);
         if ((recent && facts.newItem()) || !facts.anomalies().isEmpty()) {
             publish(item, facts, segment);
-        } else if (recent && remote && run.isPresent()) {
+        } else if (recent && remote && run.isPresent() && item.results().wantsScores()) {
             scoreIfRaised(item, run.get(), home.orElseThrow(), segment.lastMillis());
         }
     }
@@ -230,11 +231,15 @@ public final class ItemEvaluation {
                         anomaly.windowEndMillis() - windows.millis());
     }
 
-    private Outlook outlook(ItemContext item, long eventTimeMillis) {
+    /** Returns what is expected of an item from an event time on, and changes nothing. */
+    public Outlook outlook(ItemContext item, long eventTimeMillis) {
         return analyzer.outlook(item.state(), item.home(), topology, eventTimeMillis);
     }
 
     private void score(ItemContext item, Outlook outlook, ScoreTrigger trigger, String cause, long windowEnd) {
+        if (!item.results().wantsScores()) {
+            return;
+        }
         Assessment assessment = analyzer.assess(item.state(), outlook, topology, trigger);
         item.results().score(AnalyzerRecords.score(item.id(), assessment, cause));
         item.tracked().published = LastScore.of(assessment, windowEnd);
@@ -323,11 +328,18 @@ public final class ItemEvaluation {
 
     /** Returns what was counted and what is expected as of now, and publishes nothing. */
     public ItemDemand describe(ItemContext item) {
-        long now = item.moment().now();
-        Assessment assessment = item.state().accesses() > 0 && knows(item.home())
-                ? analyzer.assess(item.state(), outlook(item, now), topology, ScoreTrigger.SCHEDULED)
-                : null;
+        Assessment assessment = item.state().accesses() > 0 && knows(item.home()) ? assessNow(item) : null;
         return AnalyzerRecords.demand(item, assessment, windows);
+    }
+
+    /** Closes the windows that have passed, and returns the score of an item with a known home as of now, with the full names of its models. */
+    public MobilityScore scoreNow(ItemContext item) {
+        closePassedWindows(item);
+        return AnalyzerRecords.describedScore(item, assessNow(item));
+    }
+
+    private Assessment assessNow(ItemContext item) {
+        return analyzer.assess(item.state(), outlook(item, item.moment().now()), topology, ScoreTrigger.SCHEDULED);
     }
 
     /** A recent item without a score has waited for its home. */

@@ -24,6 +24,11 @@ public interface ItemResults {
 
     void score(MobilityScore score);
 
+    /** Returns false if nobody reads the scores, which are then not computed. That changes no other result. */
+    default boolean wantsScores() {
+        return true;
+    }
+
     void windowsClosed(long count);
 
     void omitted(Omission reason);

@@ -44,6 +44,7 @@ public final class Report {
         String json = toJson(result).replace("<", "\\u003c");
         String page = resource(owner, template)
                 .replace("{{uplot.css}}", resource(Report.class, UPLOT + "uPlot.min.css"))
+                .replace("{{palette.css}}", resource(Report.class, "palette.css"))
                 .replace("{{page.css}}", resource(Report.class, "page.css"))
                 .replace("{{page.js}}", resource(Report.class, "page.js"))
                 .replace("{{uplot.js}}", resource(Report.class, UPLOT + "uPlot.iife.min.js"))

@@ -59,11 +59,11 @@ public record AccessLog(List<Access> accesses, SkippedRows skipped) {
         return skipped.count() / (double) (skipped.count() + accesses.size());
     }
 
-    long startMillis() {
+    public long startMillis() {
         return accesses.get(0).timestampMillis();
     }
 
-    long endMillis() {
+    public long endMillis() {
         return accesses.get(accesses.size() - 1).timestampMillis();
     }
 }

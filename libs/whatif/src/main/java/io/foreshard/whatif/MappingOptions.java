@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags that override the section {@code accessLogs}. */
-final class MappingOptions {
+public final class MappingOptions {
 
     @Option(names = "--customer", paramLabel = "FIELD", description = "The field that holds the customer")
     private @Nullable String customer;

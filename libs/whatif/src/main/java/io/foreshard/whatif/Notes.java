@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Puts into words what a replay assumed and what limits its answer, so that nobody takes it for more than it is. Stateless. */
-final class Notes {
+public final class Notes {
 
     /** From this ratio on, a fixed rule is clearly cheaper than the planner. */
     private static final double CLEARLY = 1.05;
@@ -33,7 +33,7 @@ final class Notes {
 
     private Notes() {}
 
-    static boolean isWarning(String note) {
+    public static boolean isWarning(String note) {
         return note.startsWith(WARNING);
     }
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Shows that a long loop is alive, with a line every few seconds. A short loop prints nothing. Not thread-safe. */
-final class Progress {
+public final class Progress {
 
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final int STEPS_PER_LOOK = 256;
@@ -13,16 +13,16 @@ final class Progress {
     private long lastNanos = System.nanoTime();
     private long steps;
 
-    Progress(Consumer<String> lines) {
+    public Progress(Consumer<String> lines) {
         this.lines = lines;
     }
 
     /** Counts a step of the loop, and returns whether it is time for a line. */
-    boolean isDue() {
+    public boolean isDue() {
         return ++steps % STEPS_PER_LOOK == 0 && System.nanoTime() - lastNanos >= INTERVAL.toNanos();
     }
 
-    void report(String line) {
+    public void report(String line) {
         lastNanos = System.nanoTime();
         lines.accept(line);
     }

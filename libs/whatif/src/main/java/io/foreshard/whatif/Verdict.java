@@ -11,7 +11,7 @@ import java.util.Locale;
  *
  * @param sentence the answer with its figures
  */
-record Verdict(boolean worthIt, String sentence, Means recommendation) {
+public record Verdict(boolean worthIt, String sentence, Means recommendation) {
 
     /** Running Foreshard is work too, so a gain below these shares does not count. */
     private static final double MIN_REMOTE_SHARE_SAVED = 0.01;
@@ -128,17 +128,17 @@ record Verdict(boolean worthIt, String sentence, Means recommendation) {
         return "from " + percent(from.waitingShare()) + " to " + percent(to.waitingShare());
     }
 
-    static String count(long count, String noun) {
+    public static String count(long count, String noun) {
         String plural = count == 1 ? "" : noun.endsWith("s") ? "es" : "s";
         return String.format(Locale.ROOT, "%,d %s%s", count, noun, plural);
     }
 
-    static String percent(double share) {
+    public static String percent(double share) {
         return String.format(Locale.ROOT, "%.1f %%", 100 * share);
     }
 
     /** Writes a duration in the largest unit in which it is at least 1. */
-    static String duration(double millis) {
+    public static String duration(double millis) {
         if (millis < Duration.ofSeconds(1).toMillis()) {
             return String.format(Locale.ROOT, millis < 10 && millis > 0 ? "%.1f ms" : "%.0f ms", millis);
         } else if (millis < Duration.ofMinutes(1).toMillis()) {

@@ -6,6 +6,7 @@ import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.TimeText;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.PastMove;
+import io.foreshard.runtime.TextTable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;

@@ -8,6 +8,7 @@ import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.ledger.Benefit;
 import io.foreshard.operations.status.Health;
 import io.foreshard.operations.status.Status;
+import io.foreshard.runtime.TextTable;
 import io.foreshard.runtime.VisibleText;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

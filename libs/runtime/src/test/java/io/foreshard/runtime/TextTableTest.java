@@ -1,4 +1,4 @@
-package io.foreshard.cli.inspect;
+package io.foreshard.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,6 +1,5 @@
-package io.foreshard.cli.inspect;
+package io.foreshard.runtime;
 
-import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,23 +7,23 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Aligns the columns of a table for people. The last column takes as much room as it needs. Not thread-safe. */
-final class TextTable {
+public final class TextTable {
 
     /** A longer cell shifts only the rest of its own line, so that one long key does not widen all lines. */
     private static final int MAX_WIDTH = 48;
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    TextTable(String... header) {
+    public TextTable(String... header) {
         add(header);
     }
 
     /** Control characters in the cells are made visible, so that users' text cannot begin a line. */
-    void add(String... cells) {
+    public void add(String... cells) {
         rows.add(Arrays.stream(cells).map(VisibleText::of).toList());
     }
 
-    void print(PrintWriter out) {
+    public void print(PrintWriter out) {
         int last = rows.get(0).size() - 1;
         int[] widths = IntStream.range(0, last)
                 .map(column -> rows.stream()

@@ -1,0 +1,158 @@
+package io.foreshard.whatif.analyze;
+
+import io.foreshard.core.ItemId;
+import io.foreshard.runtime.TextTable;
+import io.foreshard.runtime.VisibleText;
+import io.foreshard.whatif.Verdict;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Prints a report for a terminal.
+ *
+ * @param top how many anomalies and alarms are listed
+ */
+record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
+
+    private static final DateTimeFormatter MINUTE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    void print() {
+        report.warnings().forEach(out::println);
+        out.println(VisibleText.of(report.summary()));
+        printScores();
+        printAnomalies();
+        printAlarms();
+        printAccuracy();
+        out.println();
+        report.notes().forEach(out::println);
+    }
+
+    private void printScores() {
+        if (report.items().isEmpty()) {
+            heading("The chosen customers have no score at the end of the log.");
+            return;
+        }
+        heading("The highest mobility scores at the end of the log, and the accesses forecast for the next "
+                + report.horizon() + ":");
+        TextTable table = new TextTable("ITEM", "SCORE", "HOME", "FROM", "FORECAST", "95 % INTERVAL", "MODEL");
+        for (ItemChart item : report.items()) {
+            ScoreRow score = item.score();
+            List<String> lead =
+                    List.of(name(score.customerId(), score.itemId()), decimals(score.score(), 2), score.homeRegion());
+            for (ItemChart.RegionCurve region : item.regions()) {
+                ForecastRow forecast = region.forecast();
+                table.add(
+                        lead.get(0),
+                        lead.get(1),
+                        lead.get(2),
+                        forecast.region(),
+                        decimals(forecast.accesses(), 1),
+                        interval(forecast.lower(), forecast.upper()),
+                        forecast.model());
+                lead = List.of("", "", "");
+            }
+        }
+        table.print(out);
+    }
+
+    private void printAnomalies() {
+        if (report.anomalies().isEmpty()) {
+            heading("No anomaly was found.");
+            return;
+        }
+        heading(String.format(
+                Locale.ROOT,
+                "The most severe anomalies, %d of %,d:",
+                Math.min(top, report.anomalies().size()),
+                report.anomalyCount()));
+        TextTable table = new TextTable("TIME (UTC)", "ITEM", "KIND", "FROM", "ACCESSES", "EXPECTED", "95 % INTERVAL");
+        report.anomalies().stream()
+                .limit(top)
+                .forEach(anomaly -> table.add(
+                        minute(anomaly.time()),
+                        name(anomaly.customerId(), anomaly.itemId()),
+                        anomaly.kind(),
+                        anomaly.region(),
+                        decimals(anomaly.observed(), 0) + period(anomaly),
+                        decimals(anomaly.expected(), 1),
+                        interval(anomaly.lower(), anomaly.upper())));
+        table.print(out);
+    }
+
+    private void printAlarms() {
+        if (report.alarms().isEmpty()) {
+            return;
+        }
+        heading("The largest alarms of whole regions, "
+                + Math.min(top, report.alarms().size()) + " of "
+                + report.alarms().size() + ":");
+        TextTable table = new TextTable("TIME (UTC)", "REGION", "KIND", "ITEMS", "EXPECTED");
+        report.alarms().stream()
+                .sorted(Comparator.comparingLong(AlarmRow::items).reversed())
+                .limit(top)
+                .forEach(alarm -> table.add(
+                        minute(alarm.begin()),
+                        alarm.region(),
+                        alarm.kind(),
+                        String.valueOf(alarm.items()),
+                        decimals(alarm.expectedItems(), 1)));
+        table.print(out);
+    }
+
+    private void printAccuracy() {
+        ForecastAccuracy accuracy = report.accuracy();
+        if (accuracy == null) {
+            heading(
+                    "The forecasts could not be checked. That takes items which the log covers for more than a week and "
+                            + report.horizon() + ".");
+            return;
+        }
+        heading("The error of " + Verdict.count(accuracy.forecasts(), "forecast") + " for "
+                + Verdict.count(accuracy.items(), "item") + " during this log, in accesses per region and "
+                + report.window() + ":");
+        TextTable table = new TextTable("METHOD", "ROOT MEAN SQUARE", "MEAN ABSOLUTE");
+        addErrors(table, "these forecasts", accuracy.ofForecasts());
+        addErrors(table, "the same hour last week", accuracy.ofLastWeek());
+        table.print(out);
+        out.println(Verdict.percent(accuracy.coverage()) + " of the 95 % intervals held what came.");
+    }
+
+    private static void addErrors(TextTable table, String method, ForecastAccuracy.Errors errors) {
+        table.add(method, decimals(errors.rootMeanSquare(), 3), decimals(errors.meanAbsolute(), 3));
+    }
+
+    private void heading(String text) {
+        out.println();
+        out.println(text);
+    }
+
+    private static String period(AnomalyRow anomaly) {
+        long millis = Duration.between(Instant.parse(anomaly.since()), Instant.parse(anomaly.time()))
+                .toMillis();
+        return millis > 0 ? " in " + Verdict.duration((double) millis) : "";
+    }
+
+    private static String name(String customerId, String itemId) {
+        return itemId.equals(ItemId.WHOLE_CUSTOMER) ? customerId : customerId + ":" + itemId;
+    }
+
+    private static String interval(double lower, double upper) {
+        return decimals(lower, 0) + " to " + decimals(upper, 0);
+    }
+
+    private static String decimals(double value, int digits) {
+        return String.format(Locale.ROOT, "%,." + digits + "f", value);
+    }
+
+    /** Shortens the time of a row. */
+    static String minute(String time) {
+        return MINUTE.format(Instant.parse(time));
+    }
+}

@@ -1,0 +1,229 @@
+package io.foreshard.whatif.analyze;
+
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.configuration.AnalyzerConfiguration;
+import io.foreshard.configuration.ConfigurationException;
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.ForecastModel;
+import io.foreshard.configuration.LiveParameters;
+import io.foreshard.configuration.PolicyConfiguration;
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Region;
+import io.foreshard.core.TimeScale;
+import io.foreshard.core.Topology;
+import io.foreshard.report.Report;
+import io.foreshard.runtime.ExpectedFailures;
+import io.foreshard.runtime.VersionProvider;
+import io.foreshard.whatif.AccessLog;
+import io.foreshard.whatif.LogInput;
+import io.foreshard.whatif.MappingOptions;
+import io.foreshard.whatif.files.LogFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code foreshard analyze}: runs the analyzer over access logs, and shows its scores, forecasts and anomalies. One thread. */
+@Command(
+        name = "analyze",
+        sortOptions = false,
+        description = {
+            "Shows the mobility scores, forecasts and anomalies in your access logs. It needs no deployment.",
+            "",
+            LogInput.FORMATS,
+            ""
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  foreshard analyze examples/analyze/access.csv",
+            "  foreshard analyze requests.jsonl --show alice --model arima --csv results"
+        },
+        mixinStandardHelpOptions = true)
+public final class Analyze implements Callable<Integer> {
+
+    private static final int MAX_TOP = 100;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            paramLabel = "LOG",
+            description = "A file, a folder or a pattern, or REGION=FILE if all its accesses come from that region")
+    private List<String> logs = List.of();
+
+    @Option(
+            names = "--show",
+            paramLabel = "CUSTOMER",
+            description = "Print and plot this customer instead of the leading ones; may be repeated")
+    private List<String> customers = List.of();
+
+    @Option(
+            names = "--top",
+            paramLabel = "N",
+            description = "How many scores and anomalies to print and plot, up to " + MAX_TOP
+                    + " (default: ${DEFAULT-VALUE})")
+    private int top = 5;
+
+    @Option(
+            names = "--model",
+            paramLabel = "MODEL",
+            description = "best lets the models compete; arima, or harmonic (like Prophet), forecasts every series"
+                    + " that is long enough (default: analyzer.forecastModel, which is best)")
+    private @Nullable ForecastModel model;
+
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description = "Where to write the page with charts (default: ${DEFAULT-VALUE})")
+    private Path html = Path.of("analyze.html");
+
+    @Option(
+            names = "--jsonl",
+            paramLabel = "FOLDER",
+            description = "Write all scores, forecasts and anomalies there as JSON lines")
+    private @Nullable Path jsonLines;
+
+    @Option(names = "--csv", paramLabel = "FOLDER", description = "Write the same as CSV")
+    private @Nullable Path csv;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "A foreshard.yaml, or some of its sections analyzer, accessLogs, regions, roundTrips and"
+                    + " timeZones (default: the shipped settings)")
+    private @Nullable Path configurationFile;
+
+    @Option(
+            names = "--rtt",
+            paramLabel = "FILE",
+            description = "CSV with a header and rows region,region,milliseconds (default: the configured roundTrips,"
+                    + " else estimated from the positions of the regions)")
+    private @Nullable Path roundTrips;
+
+    @Option(
+            names = "--home",
+            paramLabel = "REGION",
+            description = "Where all data is today (default: each item lives in the region of its first access)")
+    private @Nullable String homeName;
+
+    @Mixin
+    private MappingOptions mapping = new MappingOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        checkOptions();
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            AnalysisReport report = analyze();
+            new AnalysisText(report, top, out).print();
+            Report.writeHtml(Analyze.class, "page.html", report, html);
+            out.println("Charts: " + html.toAbsolutePath());
+            folders()
+                    .forEach((format, folder) ->
+                            out.println("All results as " + format.title() + ": " + folder.toAbsolutePath()));
+            return CommandLine.ExitCode.OK;
+        } catch (NoSuchFileException e) {
+            throw new IllegalArgumentException("no file " + e.getMessage(), e);
+        } catch (AccessDeniedException e) {
+            throw new IllegalArgumentException("no permission for " + e.getMessage(), e);
+        } catch (OutOfMemoryError e) {
+            throw LogInput.tooLarge(e);
+        } finally {
+            out.flush();
+        }
+    }
+
+    /** Refuses wrong flags before a long log is read. */
+    private void checkOptions() {
+        if (top < 1 || top > MAX_TOP) {
+            throw new IllegalArgumentException(
+                    "--top " + top + ": expected 1 to " + MAX_TOP + "; --csv and --jsonl write all results");
+        }
+        if (Files.isDirectory(html)) {
+            throw new IllegalArgumentException("--html " + html + ": expected a file, but that is a folder");
+        }
+        folders().forEach((format, folder) -> {
+            if (Files.exists(folder) && !Files.isDirectory(folder)) {
+                throw new IllegalArgumentException("--" + format.extension() + " " + folder
+                        + ": expected a folder for the results, but that is a file");
+            }
+        });
+    }
+
+    private AnalysisReport analyze() throws IOException {
+        PolicyConfiguration configuration = configurationFile == null
+                ? PolicyConfiguration.defaults()
+                : PolicyConfiguration.load(configurationFile);
+        AnalyzerConfiguration options = analyzerOptions(configuration);
+        LogInput input = new LogInput(spec.commandLine(), mapping, List.of(configuration), roundTrips);
+        AccessLog log = input.read(logs.stream().map(LogFile::parse).toList());
+        Selection selection = Selection.of(customers, top, log);
+        Region home = homeName == null ? null : input.home(homeName, log);
+        AnalyzerSettings settings = settings(configuration, options, input.topology(log, home));
+        try (ResultFiles files = new ResultFiles(folders())) {
+            return new AnalysisRun(input, log, settings, home).report(selection, files);
+        }
+    }
+
+    private AnalyzerConfiguration analyzerOptions(PolicyConfiguration configuration) {
+        AnalyzerConfiguration options = configuration.analyzer();
+        if (options.horizon().toMillis() % options.window().toMillis() != 0) {
+            throw new IllegalArgumentException("analyzer.horizon " + DurationText.format(options.horizon())
+                    + ": expected a multiple of analyzer.window, " + DurationText.format(options.window()));
+        }
+        return model == null ? options : options.withForecastModel(model);
+    }
+
+    private static AnalyzerSettings settings(
+            PolicyConfiguration configuration, AnalyzerConfiguration options, Topology topology) {
+        return new AnalyzerSettings(
+                options,
+                new LiveParameters(
+                        topology,
+                        configuration.timeZones(),
+                        options.readWeight(),
+                        options.writeWeight(),
+                        options.demandFloor()),
+                TimeScale.REAL,
+                new DefaultRule(topology.partitions().keySet(), 1),
+                configuration.planner().placement().moveCostRoundTrips());
+    }
+
+    private Map<RowFormat, Path> folders() {
+        Map<RowFormat, Path> folders = new EnumMap<>(RowFormat.class);
+        if (jsonLines != null) {
+            folders.put(RowFormat.JSON_LINES, jsonLines);
+        }
+        if (csv != null) {
+            folders.put(RowFormat.CSV, csv);
+        }
+        return folders;
+    }
+
+    public static void main(String[] arguments) {
+        System.exit(commandLine().execute(arguments));
+    }
+
+    /** Returns this command alone, as a checkout runs it without building the other ones. */
+    public static CommandLine commandLine() {
+        return VersionProvider.on(new CommandLine(new Analyze()))
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionExceptionHandler(
+                        new ExpectedFailures(CommandLine.ExitCode.SOFTWARE, List.of(ConfigurationException.class)));
+    }
+}

@@ -1,0 +1,68 @@
+package io.foreshard.whatif.analyze;
+
+import io.foreshard.analysis.AnalyzerSettings;
+import io.foreshard.analysis.AnomalyGrouping;
+import io.foreshard.analysis.ItemResults;
+import io.foreshard.analysis.ItemResults.Omission;
+import io.foreshard.analysis.Moment;
+import io.foreshard.schemas.AccessAnomaly;
+import io.foreshard.schemas.AccessRun;
+import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.RegionAlarm;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Keeps the anomalies of a whole log, and the regions' alarms. Scores count only as of the log's end, so those on the way are not wanted. Not thread-safe. */
+final class FoundAnomalies implements ItemResults {
+
+    private final AnomalyGrouping grouping;
+    private final List<AnomalyRow> anomalies = new ArrayList<>();
+    private final Map<String, AlarmRow> alarms = new LinkedHashMap<>();
+
+    FoundAnomalies(AnalyzerSettings settings) {
+        this.grouping = new AnomalyGrouping(settings);
+    }
+
+    @Override
+    public void anomaly(AccessAnomaly anomaly, long sinceMillis) {
+        anomalies.add(AnomalyRow.of(grouping.add(anomaly, this::keep), sinceMillis));
+    }
+
+    void advance(Moment moment) {
+        grouping.advance(moment, this::keep);
+    }
+
+    private void keep(RegionAlarm alarm) {
+        alarms.put(alarm.getId(), AlarmRow.of(alarm));
+    }
+
+    /** Returns them in the order in which they were found. */
+    List<AnomalyRow> anomalies() {
+        return Collections.unmodifiableList(anomalies);
+    }
+
+    List<AlarmRow> alarms() {
+        return List.copyOf(alarms.values());
+    }
+
+    @Override
+    public boolean wantsScores() {
+        return false;
+    }
+
+    @Override
+    public void score(MobilityScore score) {}
+
+    @Override
+    public void run(AccessRun run) {}
+
+    @Override
+    public void windowsClosed(long count) {}
+
+    /** A log that is read in the order of time has no late access, and every item has a known home. */
+    @Override
+    public void omitted(Omission reason) {}
+}
