@@ -5,18 +5,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.ScoreTrigger;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
 import io.foreshard.servers.SharedKafka;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.junit.jupiter.api.AfterAll;
@@ -28,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AnalyzerIT {
 
     private static final Duration SECONDS = Duration.ofSeconds(20);
+    private static final long HOUR = 3_600_000;
 
     @TempDir
     static Path folder;
@@ -150,6 +157,80 @@ class AnalyzerIT {
             assertEquals(JobStatus.RUNNING, flink.status(job));
             flink.cancel(job);
         }
+    }
+
+    /** The job counts the accesses of an old log's hour together, so an anomaly is compared by its hour and not by the access that raised it. */
+    @Test
+    void theJobAndTheCommandAnalyzeAgreeOnALogThatArimaForecasts() throws Exception {
+        long end = System.currentTimeMillis() / HOUR * HOUR - 24 * HOUR;
+        List<String> log = logOfAMove(end);
+        try (TestTopics topics = TestTopics.create(kafka.bootstrapServers(), "file.", Map.of(Topic.ACCESS_LOGS, 1));
+                var scores = topics.tail(Topic.MOBILITY_SCORES, MobilityScore.class);
+                var anomalies = topics.tail(Topic.ACCESS_ANOMALIES, AccessAnomaly.class)) {
+            log.forEach(line -> topics.send(Topic.ACCESS_LOGS, 0, line.getBytes(UTF_8)));
+            topics.flush();
+            JobID job = submit(
+                    topics,
+                    Map.of(
+                            "analyzer.forecastModel",
+                            "arima",
+                            "analyzer.catchUpBound",
+                            "30d",
+                            "analyzer.lateness",
+                            "0s"));
+            AnalyzedLog command = AnalyzedLog.of(
+                    Files.write(folder.resolve("move.jsonl"), log),
+                    folder.resolve("move"),
+                    "--config=" + folder.resolve("file.yaml"));
+            List<String> found = command.rows("anomalies", "anna").stream()
+                    .map(row -> row.get("kind").asText()
+                            + row.get("region").asText()
+                            + Instant.parse(row.get("time").asText()).toEpochMilli() / HOUR)
+                    .sorted()
+                    .toList();
+
+            Predicate<MobilityScore> isLast =
+                    score -> score.getCustomerId().equals("anna") && score.getWindowEnd() == end;
+            Eventually.holds(
+                    SECONDS.multipliedBy(3),
+                    () -> scores.read().stream().anyMatch(isLast)
+                            && anomalies.read().size() >= found.size(),
+                    () -> "the last score, and " + found + " in " + anomalies.read());
+            MobilityScore last =
+                    scores.read().stream().filter(isLast).findFirst().orElseThrow();
+            command.requireEqualTo(last);
+            assertTrue(
+                    last.getForecasts().stream()
+                            .allMatch(forecast -> forecast.getModel().matches("ARIMA\\(\\d,\\d,\\d\\).*")),
+                    last::toString);
+            assertTrue(found.size() >= 2, found::toString);
+            assertEquals(
+                    found,
+                    anomalies.read().stream()
+                            .map(anomaly -> anomaly.getKind() + anomaly.getRegion() + anomaly.getTimestamp() / HOUR)
+                            .sorted()
+                            .toList());
+            flink.cancel(job);
+        }
+    }
+
+    /** Anna is at her home us-east for 80 hours, and as long in Europe. Her last access is from home again, which makes the last score news. */
+    private static List<String> logOfAMove(long end) {
+        SplittableRandom random = new SplittableRandom(1);
+        List<byte[]> lines = new ArrayList<>();
+        for (int hoursLeft = 161; hoursLeft > 1; hoursLeft--) {
+            int accesses = 6 + random.nextInt(6);
+            for (int minute = 1; minute <= accesses; minute++) {
+                lines.add(line(
+                        "anna",
+                        "cart",
+                        end - hoursLeft * HOUR + minute * 60_000L,
+                        hoursLeft > 81 ? "us-east" : "eu-west"));
+            }
+        }
+        lines.add(line("anna", "cart", end - 1, "us-east"));
+        lines.add(line("clock", "tick", end, "us-east"));
+        return lines.stream().map(line -> new String(line, UTF_8)).toList();
     }
 
     /** After so many a score is published in any case. */

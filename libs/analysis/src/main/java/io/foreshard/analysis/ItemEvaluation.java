@@ -92,7 +92,8 @@ public final class ItemEvaluation {
         runs.publish();
     }
 
-    private void closePassedWindows(ItemContext item) {
+    /** Closes the windows before the watermark, and publishes their anomalies. */
+    public void closePassedWindows(ItemContext item) {
         if (item.moment().watermarkKnown()) {
             closeWindows(item, windows.indexOf(item.moment().watermark() + 1));
         }
@@ -225,10 +226,7 @@ public final class ItemEvaluation {
     }
 
     private void report(ItemContext item, Anomaly anomaly, String cause) {
-        item.results()
-                .anomaly(
-                        AnalyzerRecords.anomaly(item.id(), anomaly, cause),
-                        anomaly.windowEndMillis() - windows.millis());
+        item.results().anomaly(AnalyzerRecords.anomaly(item.id(), anomaly, cause), anomaly.sinceMillis());
     }
 
     /** Returns what is expected of an item from an event time on, and changes nothing. */
@@ -408,10 +406,15 @@ public final class ItemEvaluation {
             return windowEndMillis + windows.millis();
         }
         if (outlook.score() == 0 && outlook.demandPerHour() <= demandFloor) {
-            long forgotten = due.lastAccessMillis() + timeToLiveMillis;
-            return Math.max(windowEndMillis + windows.millis(), windows.endOf(windows.indexOf(forgotten)));
+            return forgottenAt(due, windowEndMillis);
         }
         return windowEndMillis + Math.min(windows.millis() * outlook.windowsUntilAccess(), refreshMillis);
+    }
+
+    /** Returns the end of the window at which an item is forgotten unless it is used again, and no earlier than the next one. */
+    public long forgottenAt(Due due, long windowEndMillis) {
+        long forgotten = due.lastAccessMillis() + timeToLiveMillis;
+        return Math.max(windowEndMillis + windows.millis(), windows.endOf(windows.indexOf(forgotten)));
     }
 
     private boolean knows(Home home) {

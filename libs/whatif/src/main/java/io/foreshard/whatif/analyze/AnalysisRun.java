@@ -141,6 +141,8 @@ final class AnalysisRun {
                 home == null
                         ? "Each item is assumed to live where it was first used. If all your data is in one region, give --home."
                         : "All data is assumed to live in " + home + ".");
+        notes.add(
+                "A score is the share of the forecast demand that comes from afar, or more during a visit from afar.");
         if (scored < itemCount) {
             notes.add("There is no score for " + Verdict.count(itemCount - scored, "item")
                     + " without an access in the log's last "

@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ItemTable {
 
-    private static final int MAX_UNPACKED = 20_000;
+    static final int MAX_UNPACKED = 20_000;
 
     /** What is known of an item without unpacking it. */
     static final class Entry {
         final ItemId id;
         final Home home;
         Due due;
+
+        /** Whether its windows stay open until it is needed again. */
+        boolean dormant;
 
         private @Nullable TrackedItem unpacked;
         private byte @Nullable [] packed;

@@ -12,6 +12,7 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.forecast.DemandForecaster;
 import io.foreshard.core.mobility.Outlook;
 import io.foreshard.core.mobility.PopulationProfile;
 import io.foreshard.schemas.MobilityScore;
@@ -35,6 +36,7 @@ final class LogAnalyzer {
     private final ItemEvaluation evaluation;
     private final FoundAnomalies anomalies;
     private final long latenessMillis;
+    private final long judgedSilenceMillis;
     private final Map<Region, Home> homeByFirstUse = new HashMap<>();
     private final Map<Region, PopulationProfile> profiles = new HashMap<>();
     private final ItemTable items = new ItemTable();
@@ -51,6 +53,8 @@ final class LogAnalyzer {
                 settings, region -> profiles.computeIfAbsent(region, unseen -> new PopulationProfile()));
         this.anomalies = anomalies;
         this.latenessMillis = settings.analyzer().lateness().toMillis();
+        this.judgedSilenceMillis = (DemandForecaster.SCORED_EMPTY_WINDOWS + 1)
+                * settings.windowSize().millis();
         Topology topology = settings.topology();
         for (Region region : topology.regions()) {
             homeByFirstUse.put(
@@ -67,6 +71,7 @@ final class LogAnalyzer {
         List<AccessSegment> segments =
                 List.of(new AccessSegment(access.region().name(), time, time, 1 - writes, writes, 0, offset++));
         ItemTable.Entry item = items.find(access.item()).orElseGet(() -> add(access, segments));
+        item.dormant = false;
         evaluation.onAccesses(context(item), segments);
         reschedule(item, evaluation.dueAfter(segments, item.due, moment));
     }
@@ -86,9 +91,14 @@ final class LogAnalyzer {
         setClock(millis);
     }
 
-    /** Returns what is expected of an item now, without changing it; empty if it is not known. */
+    /** Returns what is expected of an item now, without changing when its anomalies are found; empty if it is not known. */
     Optional<Outlook> outlook(ItemId id) {
-        return items.find(id).map(item -> evaluation.outlook(context(item), moment.now()));
+        return items.find(id).map(item -> {
+            if (item.dormant) {
+                evaluation.closePassedWindows(context(item));
+            }
+            return evaluation.outlook(context(item), moment.now());
+        });
     }
 
     /** Scores each item that is still remembered as of now, in the order of the ids. */
@@ -110,9 +120,18 @@ final class LogAnalyzer {
     private void onWindowEnd(ItemTable.Entry item, long windowEnd) {
         if (evaluation.expired(item.due, windowEnd)) {
             items.remove(item);
+        } else if (isLongSilent(item)) {
+            evaluation.closePassedWindows(context(item));
+            item.dormant = true;
+            reschedule(item, item.due.at(evaluation.forgottenAt(item.due, windowEnd)));
         } else {
             reschedule(item, evaluation.onWindowEnd(context(item), item.due, windowEnd));
         }
+    }
+
+    /** After a long silence, an item can raise no anomaly until it is used again. The job still looks at it, but only to renew its score. */
+    private boolean isLongSilent(ItemTable.Entry item) {
+        return moment.watermark() - item.due.lastAccessMillis() >= judgedSilenceMillis;
     }
 
     private void reschedule(ItemTable.Entry item, Due due) {

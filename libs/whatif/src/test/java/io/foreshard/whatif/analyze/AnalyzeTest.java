@@ -1,0 +1,175 @@
+package io.foreshard.whatif.analyze;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AnalyzeTest {
+
+    private static final Path PROJECT = Path.of("../..");
+    private static final Path EXAMPLE = PROJECT.resolve("examples/analyze/access.csv");
+    private static final Instant MONDAY = Instant.parse("2026-01-05T00:00:00Z");
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final StringWriter printed = new StringWriter();
+    private final List<String> log = new ArrayList<>(List.of("time,customer,region"));
+
+    @Test
+    void theExampleShowsWhatItsGeneratorHasPlanted() throws IOException {
+        assertEquals(0, run(EXAMPLE), printed::toString);
+
+        assertPrinted("(?m)^ITEM .*\\ncarol +0\\.9\\d +us-east +eu-west");
+        assertPrinted("(?m)^erin +0\\.00 ");
+        String anomalies = Files.readString(folder.resolve("anomalies.csv"));
+        assertTrue(anomalies.contains("bob,\"*\",SPIKE,us-east,2026-01-27T1"), anomalies);
+        assertTrue(anomalies.contains("carol,\"*\",REGION_SHIFT,eu-west,2026-01-21T"), anomalies);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "docs/start/analyze.md"})
+    void aPageShowsWhatTheExamplePrints(String page) throws IOException {
+        Matcher sample = Pattern.compile("(?s)```text\\n([^`]*The highest mobility scores.*?)```")
+                .matcher(Files.readString(PROJECT.resolve(page)));
+        assertTrue(sample.find());
+
+        assertEquals(0, run(EXAMPLE, "--top=3"));
+
+        sample.group(1).lines().forEach(line -> assertPrinted(Pattern.quote(line)));
+    }
+
+    /** There are two accesses per hour for a week, and then three. The one origin is at the change, so last week's hour is always one too low. */
+    @Test
+    void theForecastsAreCheckedBesideLastWeekWithoutKnowingTheFuture() throws IOException {
+        for (int hour = 0; hour <= 9 * 24; hour++) {
+            add("anna", "eu-west", hour, hour < 7 * 24 ? 2 : 3);
+        }
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("The error of 1 forecast for 1 item");
+        assertPrinted("the same hour last week +1\\.000 +1\\.000");
+        assertPrinted("these forecasts +(0\\.9|1\\.0)\\d+ +(0\\.9|1\\.0)");
+    }
+
+    @Test
+    void aShortLogSaysThatItsForecastsAreNotChecked() throws IOException {
+        add("anna", "eu-west", 0, 1);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("could not be checked");
+        assertEquals(1, Files.readAllLines(folder.resolve("anomalies.csv")).size());
+    }
+
+    @Test
+    void idsStayTextInTheFilesAndOnThePage() throws IOException {
+        List.of("=1+1", "<b>", "</script>", "@sum", "'=1+1").forEach(id -> add(id, "eu-west", 0, 2));
+
+        assertEquals(0, run(written(), "--jsonl=" + folder), printed::toString);
+
+        assertEquals(
+                List.of("customerId", "''=1+1", "</script>", "<b>", "'=1+1", "'@sum"),
+                Files.readAllLines(folder.resolve("scores.csv")).stream()
+                        .map(line -> line.substring(0, line.indexOf(',')).replace("\"", ""))
+                        .toList());
+        assertTrue(Files.readString(folder.resolve("scores.jsonl")).contains("{\"customerId\":\"=1+1\""));
+        String page = Files.readString(folder.resolve("page.html"));
+        assertTrue(page.contains("\"\\u003cb>\""));
+        assertFalse(page.contains("\"</script>\""));
+    }
+
+    @Test
+    void aChosenCustomerIsShownAloneButTheFilesHaveAll() throws IOException {
+        add("anna", "eu-west", 0, 8);
+        add("bob", "us-east", 0, 8);
+
+        assertEquals(0, run(written(), "--show=bob", "--home=eu-west"), printed::toString);
+
+        assertPrinted("MODEL\\nbob +1\\.00 +eu-west +us-east .*\\n\\n");
+        assertEquals(3, Files.readAllLines(folder.resolve("scores.csv")).size());
+    }
+
+    @Test
+    void anItemThatTheJobWouldHaveForgottenIsCountedInANote() throws IOException {
+        add("anna", "eu-west", 0, 1);
+        add("bob", "eu-west", 50 * 24, 1);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("no score for 1 item without an access in the log's last 45d");
+    }
+
+    @Test
+    void anItemKeepsItsHistoryAmongMoreItemsThanStayUnpacked() throws IOException {
+        add("anna", "eu-west", 0, 3);
+        IntStream.rangeClosed(0, ItemTable.MAX_UNPACKED).forEach(other -> add("c" + other, "eu-west", 1, 1));
+        add("anna", "eu-west", 1, 2);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        String anna = Files.readAllLines(folder.resolve("scores.csv")).get(1);
+        assertTrue(anna.matches("anna,.*,5"), anna);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--show=zoe, the log has no such customer",
+        "--top=0, expected 1 to 100",
+        "--html=., that is a folder",
+        "--jsonl=pom.xml, that is a file"
+    })
+    void aWrongFlagIsNamedWithItsCause(String flag, String cause) {
+        assertEquals(1, execute(Stream.of(EXAMPLE.toString(), flag)));
+
+        assertPrinted(cause);
+    }
+
+    private void add(String customer, String region, int hour, int accesses) {
+        IntStream.range(0, accesses)
+                .forEach(minute -> log.add(
+                        MONDAY.plus(Duration.ofHours(hour).plusMinutes(minute)) + "," + customer + "," + region));
+    }
+
+    private Path written() throws IOException {
+        return Files.write(folder.resolve("log.csv"), log);
+    }
+
+    private int run(Path file, String... options) {
+        return execute(Stream.concat(
+                Stream.of(file.toString(), "--csv=" + folder, "--html=" + folder.resolve("page.html")),
+                Stream.of(options)));
+    }
+
+    private int execute(Stream<String> arguments) {
+        return Analyze.commandLine()
+                .setOut(new PrintWriter(printed))
+                .setErr(new PrintWriter(printed))
+                .execute(arguments.toArray(String[]::new));
+    }
+
+    private void assertPrinted(String pattern) {
+        assertTrue(
+                Pattern.compile(pattern).matcher(printed.toString()).find(), () -> pattern + " is not in\n" + printed);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.whatif.analyze;
+
+import org.jspecify.annotations.NullMarked;
