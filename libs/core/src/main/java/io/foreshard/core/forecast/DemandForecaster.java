@@ -78,7 +78,7 @@ public final class DemandForecaster {
                 series.delay.onActiveWindowClosed();
                 nextActive = series.history.nextActive(series.next);
             } else if (series.next > lastActive + SCORED_EMPTY_WINDOWS) {
-                skipEmpty(series, empty);
+                skipSilence(series, empty);
             } else if (fits.isIdle(series)) {
                 int age = (int) (series.next - lastActive - 1);
                 closeEmpty(series, silence.stretch(age, Math.min(empty, SCORED_EMPTY_WINDOWS - age)), judge);
@@ -168,6 +168,23 @@ public final class DemandForecaster {
     private static double relativeExcess(DemandSeries series, DemandModel model) {
         double phi = series.tracks[model.code()].overdispersion();
         return phi + levelVariance(series, model) * (1 + phi);
+    }
+
+    /** Skips up to so many empty windows. A model that no other can replace is still fitted on time, or it would extend its old trend through the silence. */
+    private void skipSilence(DemandSeries series, long empty) {
+        if (!options.fit().alwaysForecasts() || series.fitted == null) {
+            skipEmpty(series, empty);
+            return;
+        }
+        int untilFit = Math.max(1, options.fit().intervalWindows() - series.windowsSinceFit);
+        int windows = (int) Math.min(empty, untilFit);
+        skipEmpty(series, windows);
+        fits.pass(series, windows);
+        if (windows == untilFit) {
+            series.advanceTo(series.next - 1);
+            fits.refit(series);
+            choose(series);
+        }
     }
 
     private void skipEmpty(DemandSeries series, long windows) {

@@ -75,9 +75,8 @@ final class FitUpkeep {
 
     private boolean isDue(DemandSeries demand, SeriesForecaster present) {
         boolean drifted = present.drift() > DRIFT && demand.chosen == DemandModel.FITTED;
-        return drifted
-                || isOfOtherFamily(present)
-                || demand.windowsSinceFit >= options.intervalWindows() << demand.misses;
+        int misses = options.alwaysForecasts() ? 0 : demand.misses;
+        return drifted || isOfOtherFamily(present) || demand.windowsSinceFit >= options.intervalWindows() << misses;
     }
 
     /** A job may have been restarted with a request for another model, which should not wait for a week. */

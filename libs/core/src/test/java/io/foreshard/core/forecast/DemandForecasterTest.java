@@ -108,6 +108,22 @@ class DemandForecasterTest {
         assertTrue(model.startsWith("ARIMA("), model);
     }
 
+    @Test
+    void aRequestedModelLearnsThatARegionHasFallenSilent() {
+        FitOptions fit = new FitOptions(SeriesFamily.HARMONIC, 10, 168, FitOptions.Use.ALWAYS);
+        DemandForecaster requested = new DemandForecaster(new ForecastOptions(24, 1008, 24, fit), UTC);
+        SplittableRandom random = new SplittableRandom(3);
+        DemandSeries series = run(requested, 300, hour -> random.nextInt(4) == 0 ? 8 : 0);
+
+        requested.close(series, START + 800L, closed -> false);
+
+        DemandForecast forecast = requested.forecast(series, START + 800, START);
+        assertTrue(forecast.model().startsWith("harmonic"), forecast.model());
+        assertTrue(
+                forecast.sum().mean() < 12,
+                "a day had 48 accesses, and now has " + forecast.sum().mean());
+    }
+
     private static DemandForecaster always(SeriesFamily family) {
         return new DemandForecaster(
                 new ForecastOptions(24, 168, 24, new FitOptions(family, 10, 168, FitOptions.Use.ALWAYS)), UTC);
