@@ -138,7 +138,8 @@ public final class RegionNames {
         if (isAddress(value)) {
             return "the address " + LogText.quoted(value) + " lies in no range of accessLogs.aliases"
                     + (addresses.equals(AddressDatabase.NONE)
-                            ? "; set accessLogs.addressDatabase (--addresses in what-if) to " + AddressDatabase.SOURCES
+                            ? "; set accessLogs.addressDatabase (--addresses on the command line) to "
+                                    + AddressDatabase.SOURCES
                             : ", and the address database gives it no country near a region" + damage);
         }
         String expected = regions.isEmpty()

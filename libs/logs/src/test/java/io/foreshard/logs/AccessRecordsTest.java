@@ -333,7 +333,7 @@ class AccessRecordsTest {
                 read(NGINX, json));
         assertTrue(read("", json).contains("the fields are ts, request.uri; accessLogs in foreshard.yaml"));
         assertEquals(
-                "UNKNOWN_REGION the address '192.0.2.7' lies in no range of accessLogs.aliases; set accessLogs.addressDatabase (--addresses in what-if) to "
+                "UNKNOWN_REGION the address '192.0.2.7' lies in no range of accessLogs.aliases; set accessLogs.addressDatabase (--addresses on the command line) to "
                         + AddressDatabase.SOURCES,
                 read(NGINX, LINE.replace("198.51.100.8", "192.0.2.7")));
     }

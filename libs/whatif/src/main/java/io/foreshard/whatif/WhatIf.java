@@ -1,30 +1,22 @@
 package io.foreshard.whatif;
 
-import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.PolicyConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.placement.PlacementSettings;
-import io.foreshard.logs.RegionNames;
 import io.foreshard.report.Report;
 import io.foreshard.runtime.ExpectedFailures;
-import io.foreshard.runtime.VisibleText;
 import io.foreshard.whatif.files.LogFile;
-import io.foreshard.whatif.files.ReadOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,9 +36,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Replays your access logs and answers whether Foreshard would have helped. It needs no deployment.",
             "",
-            "A log is JSON, CSV, TSV, logfmt, or the text of nginx, Apache, ALB or CloudFront, in any order, packed with gzip or"
-                    + " not. Fields with obvious names are found automatically. A FIELD is a name, a.b in nested JSON,"
-                    + " or 'NAME ~ PATTERN' for the part that a regular expression's first group matches.",
+            LogInput.FORMATS,
             ""
         },
         footer = {
@@ -138,51 +128,39 @@ public final class WhatIf implements Callable<Integer> {
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("no file " + e.getMessage(), e);
         } catch (OutOfMemoryError e) {
-            throw new IllegalArgumentException(
-                    (Runtime.getRuntime().maxMemory() >> 20) + " MB of memory are not enough for this log. Set"
-                            + " JAVA_OPTS=-Xmx4g for example, or replay fewer customers",
-                    e);
+            throw LogInput.tooLarge(e);
         }
     }
 
     private Answer answer() throws IOException {
         List<PolicyConfiguration> configurations = configurations();
         model.check();
-        List<LogFile> files = files();
-        Set<String> mappings = new LinkedHashSet<>();
-        ReadOptions options = mapping.over(configuredMapping(configurations), namedRegions(configurations));
-        LogReading reading = new LogReading(this::log);
-        AccessLog log = reading.read(files, options, used -> show(used, mappings));
-        if (log.skipped().count() + log.skipped().files() > 0) {
-            log(log.skipped() + "\nskipped " + Verdict.count(log.skipped().count(), "row") + ", read "
-                    + log.accesses().size());
-        }
-        showFirst(log.accesses().get(0));
-        SortedSet<Region> regions = log.regions();
-        Assumptions assumptions = model.assumptions(home == null ? null : home(home, regions, options), isPlain());
-        List<String> notes = new ArrayList<>(Notes.ofHome(assumptions.home(), knownRegions(regions, options)));
-        notes.addAll(Notes.ofGuesses(reading.warnings()));
-        notes.addAll(Notes.ofCountries(reading.countryCodes()));
-        if (assumptions.home() != null) {
-            regions.add(assumptions.home());
-        }
+        LogInput input = new LogInput(spec.commandLine(), mapping, configurations, roundTrips);
+        AccessLog log = input.read(Stream.concat(
+                        logs.stream().map(LogFile::parse), traces.stream().map(path -> new LogFile(path, null)))
+                .toList());
+        Assumptions assumptions = model.assumptions(home == null ? null : input.home(home, log), isPlain());
+        SortedSet<Region> regions = LogInput.regions(log, assumptions.home());
+        Notes.Distances distances =
+                isPlain() && input.distances() == Notes.Distances.ESTIMATED ? Notes.Distances.EQUAL : input.distances();
+        Topology topology = distances == Notes.Distances.EQUAL
+                ? RoundTrips.alike(regions)
+                : input.topology(log, assumptions.home());
         double move = cost != null
                 ? cost
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
-        Comparison comparison =
-                new Comparison(log, topology(configurations, regions, log), move, assumptions, this::log);
+        Comparison comparison = new Comparison(log, topology, move, assumptions, input::log);
         Caching caching = model.caching(log, tableGroups(), timeFactor(), isPlain());
         List<Comparison.Move> moves = plan(comparison, configurations, caching);
         List<Breakdown.Step> steps = comparison.breakdown(caching).steps(moves);
         Gains gains = comparison.gains(moves);
-        WhatIfResult result = comparison.result(nameOf(files), false);
+        WhatIfResult result = comparison.result(input.name(), false);
         List<Gains.Customer> customers = gains.customers();
         List<Gains.Customer> top = customers.stream()
                 .filter(customer -> customer.savedMs() > 0)
                 .limit(TOP_CUSTOMERS)
                 .toList();
-        notes.addAll(Notes.ofLog(log));
-        notes.addAll(Notes.ofDistances(log.regions(), regions, distances(configurations)));
+        List<String> notes = new ArrayList<>(input.notes(log, assumptions.home(), distances));
         notes.addAll(Notes.ofModel(log, result, assumptions, !caching.equals(Caching.NONE)));
         return new Answer(
                 Verdict.of(result, steps, log.skippedShare()),
@@ -198,19 +176,11 @@ public final class WhatIf implements Callable<Integer> {
                 top,
                 top.isEmpty() ? null : gains.example(top.get(0).customer()).orElseThrow(),
                 List.copyOf(notes),
-                List.copyOf(mappings));
+                input.mappings());
     }
 
     private boolean isPlain() {
         return !traces.isEmpty() && cost != null;
-    }
-
-    private Notes.Distances distances(List<PolicyConfiguration> configurations) {
-        if (roundTrips != null
-                || configurations.stream().anyMatch(one -> !one.roundTrips().isEmpty())) {
-            return Notes.Distances.GIVEN;
-        }
-        return isPlain() ? Notes.Distances.EQUAL : Notes.Distances.ESTIMATED;
     }
 
     private double timeFactor() {
@@ -261,82 +231,6 @@ public final class WhatIf implements Callable<Integer> {
                 : policies.stream().map(PolicyConfiguration::load).toList();
     }
 
-    private List<LogFile> files() throws IOException {
-        List<LogFile> named = Stream.concat(
-                        logs.stream().map(LogFile::parse), traces.stream().map(path -> new LogFile(path, null)))
-                .toList();
-        List<LogFile> files = new ArrayList<>();
-        for (LogFile one : named) {
-            files.addAll(one.expand());
-        }
-        if (files.isEmpty()) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "Name at least one log.");
-        }
-        return files;
-    }
-
-    private static String nameOf(List<LogFile> files) {
-        return files.get(0).path() + (files.size() == 1 ? "" : " and " + Verdict.count(files.size() - 1, "other file"));
-    }
-
-    private static AccessLogConfiguration configuredMapping(List<PolicyConfiguration> configurations) {
-        return configurations.stream()
-                .map(PolicyConfiguration::accessLogs)
-                .filter(one -> !one.equals(AccessLogConfiguration.NONE))
-                .findFirst()
-                .orElse(AccessLogConfiguration.NONE);
-    }
-
-    /** The regions of the round trips that will be used, or else of the first policy that has any. */
-    private List<Region> namedRegions(List<PolicyConfiguration> configurations) throws IOException {
-        if (roundTrips != null) {
-            return RoundTrips.read(roundTrips, List.of()).regions();
-        }
-        return Stream.concat(
-                        configurations.stream().filter(one -> !one.roundTrips().isEmpty()), configurations.stream())
-                .map(PolicyConfiguration::regions)
-                .filter(regions -> !regions.isEmpty())
-                .findFirst()
-                .orElse(List.of());
-    }
-
-    /** Prints a mapping before the replay begins, so that the user can stop a replay whose guess is wrong. */
-    private void show(AccessLogConfiguration used, Set<String> shown) {
-        String yaml = used.toYaml();
-        if (shown.add(yaml)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.println("# The log is read by this mapping, which you can paste into foreshard.yaml:");
-            yaml.lines().map(VisibleText::of).forEach(out::println);
-            out.flush();
-        }
-    }
-
-    private void showFirst(Access access) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("# The first access " + (access.isWrite() ? "writes " : "reads ") + VisibleText.of(access.item())
-                + " from " + access.region() + " at " + Instant.ofEpochMilli(access.timestampMillis()) + ".");
-        out.println();
-        out.flush();
-    }
-
-    /** The home may be spelled differently than in the log, as any region may. */
-    private static Region home(String name, SortedSet<Region> used, ReadOptions options) {
-        List<Region> known = Stream.concat(used.stream(), options.regions().stream())
-                .distinct()
-                .toList();
-        return RegionNames.open(known, options.mapping().aliases())
-                .find(name)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "--home " + VisibleText.of(name) + ": expected a region, such as one of " + known));
-    }
-
-    private static SortedSet<Region> knownRegions(SortedSet<Region> used, ReadOptions options) {
-        SortedSet<Region> known = new TreeSet<>(used);
-        known.addAll(options.regions());
-        known.addAll(options.mapping().aliases().keySet());
-        return known;
-    }
-
     /** Replays all policies, and returns the moves of the first. */
     private List<Comparison.Move> plan(
             Comparison comparison, List<PolicyConfiguration> configurations, Caching caching) {
@@ -355,37 +249,6 @@ public final class WhatIf implements Callable<Integer> {
     private PlacementSettings settings(PolicyConfiguration configuration) {
         PlacementSettings settings = configuration.planner().placement();
         return policies.isEmpty() && cost != null ? settings.withMoveCost(cost) : settings;
-    }
-
-    private Topology topology(List<PolicyConfiguration> configurations, SortedSet<Region> used, AccessLog log)
-            throws IOException {
-        Optional<PolicyConfiguration> first = configurations.stream()
-                .filter(one -> !one.roundTrips().isEmpty())
-                .findFirst();
-        if (distances(configurations) == Notes.Distances.ESTIMATED) {
-            return RoundTrips.estimated(used);
-        }
-        if (roundTrips != null || first.isEmpty()) {
-            return RoundTrips.read(roundTrips, used);
-        }
-        List<Region> known = first.get().regions();
-        for (Region region : used) {
-            if (!known.contains(region) && !log.regions().contains(region)) {
-                throw new IllegalArgumentException(
-                        "--home " + region + ": expected one of the policy's 'regions' " + known);
-            } else if (!known.contains(region)) {
-                throw new IllegalArgumentException("the log has accesses from region " + VisibleText.of(region.name())
-                        + ", which the policy's 'regions' " + known
-                        + " do not name; add it there and to 'roundTrips', or assign it to one of them with --alias");
-            }
-        }
-        return RoundTrips.topology(known, first.get().roundTrips());
-    }
-
-    private void log(String line) {
-        PrintWriter console = spec.commandLine().getErr();
-        console.println(line);
-        console.flush();
     }
 
     public static void main(String[] arguments) {

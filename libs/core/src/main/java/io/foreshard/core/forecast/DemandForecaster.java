@@ -261,7 +261,7 @@ public final class DemandForecaster {
     private double clipped(DemandSeries series, int observed, PredictiveDistribution predicted) {
         boolean knowsLittle = series.closedWindows < 2L * Math.max(24, options.slotsPerDay());
         // A model that cannot be voted out would clip away the very counts that prove it wrong.
-if (knowsLittle || options.fit().alwaysForecasts() || series.outliersInRow >= MAX_OUTLIERS_IN_ROW) {
+        if (knowsLittle || options.fit().alwaysForecasts() || series.outliersInRow >= MAX_OUTLIERS_IN_ROW) {
             return observed;
         }
         double most = predicted.quantile(CLIP_PROBABILITY);

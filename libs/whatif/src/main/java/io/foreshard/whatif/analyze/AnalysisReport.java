@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param horizon how far the forecasts look ahead, such as {@code 2d}
  * @param items those with the highest scores, the highest first
  * @param anomalyCount of all chosen customers
- * @param anomalies the most severe of them, the worst first
+ * @param anomalies the latest of them, the newest first
  * @param accuracy null if the log is too short
  * @param warnings what casts doubt on the results
  * @param notes what was assumed

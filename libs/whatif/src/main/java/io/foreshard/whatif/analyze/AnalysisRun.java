@@ -14,6 +14,7 @@ import io.foreshard.whatif.LogInput;
 import io.foreshard.whatif.Notes;
 import io.foreshard.whatif.Progress;
 import io.foreshard.whatif.Verdict;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,7 +80,8 @@ final class AnalysisRun {
                 charts(anomalies),
                 anomalies.size(),
                 anomalies.stream()
-                        .sorted(Comparator.comparingDouble(AnomalyRow::severity).reversed())
+                        .sorted(Comparator.comparing((AnomalyRow anomaly) -> Instant.parse(anomaly.time()))
+                                .reversed())
                         .limit(MAX_LISTED_ANOMALIES)
                         .toList(),
                 found.alarms(),

@@ -69,7 +69,7 @@ record AnalysisText(AnalysisReport report, int top, PrintWriter out) {
         }
         heading(String.format(
                 Locale.ROOT,
-                "The most severe anomalies, %d of %,d:",
+                "The latest anomalies, %d of %,d:",
                 Math.min(top, report.anomalies().size()),
                 report.anomalyCount()));
         TextTable table = new TextTable("TIME (UTC)", "ITEM", "KIND", "FROM", "ACCESSES", "EXPECTED", "95 % INTERVAL");

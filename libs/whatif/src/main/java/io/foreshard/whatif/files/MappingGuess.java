@@ -297,7 +297,7 @@ final class MappingGuess {
             mapping = mapping.with(option, guess.fields().get(0));
         } else if (fallback != null && takesFallbacks) {
             mapping = mapping.with(option, fallback);
-            warnings.add(question + (guess.doubt().isEmpty() ? "Several may." : guess.doubt()) + " What-if takes "
+            warnings.add(question + (guess.doubt().isEmpty() ? "Several may." : guess.doubt()) + " The guess is "
                     + fallback + ". To settle it, give " + String.join(" or ", flags(option, guess)) + ".");
         } else if (guess.fields().isEmpty()) {
             problems.add(question + "Give " + EXAMPLES.get(option) + ".");
