@@ -39,6 +39,7 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
     private transient AnomalyGrouping grouping;
     private transient ListState<RegionSnapshot> stored;
     private transient Counter alarms;
+    private transient RegionAlarmMetrics alarmMetrics;
 
     RegionWatch(AnalyzerSettings settings) {
         this.settings = settings;
@@ -70,6 +71,8 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
     @Override
     public void open(OpenContext context) {
         alarms = getRuntimeContext().getMetricGroup().counter("regionAlarms");
+        alarmMetrics = new RegionAlarmMetrics(
+                getRuntimeContext().getMetricGroup(), settings.topology().regions(), grouping::hasAlarm);
     }
 
     @Override
@@ -87,6 +90,7 @@ final class RegionWatch extends CoProcessFunction<Outgoing<AccessAnomaly>, Direc
 
     private void publish(RegionAlarm alarm, Context context) {
         alarms.inc();
+        alarmMetrics.onPublished(alarm);
         context.output(ALARMS, alarm);
     }
 }

@@ -59,6 +59,12 @@ public final class AnomalyGrouping {
         }
     }
 
+    /** Returns whether an alarm of this kind lasts in the region. */
+    public boolean hasAlarm(Region region, AnomalyKind kind) {
+        RegionAlarms alarms = regions.get(region);
+        return alarms != null && alarms.partOf(kind).isPresent();
+    }
+
     /** Passes on the state of each region, for {@link #restore}. */
     public void snapshot(BiConsumer<Region, byte[]> stored) {
         regions.forEach((region, alarms) -> stored.accept(region, alarms.toBytes()));
