@@ -39,12 +39,17 @@ final class CustomerItems {
     CustomerItems(RuntimeContext context, Duration timeToLive, int maximumItems) {
         this.items = context.getMapState(
                 new MapStateDescriptor<>("items", context.createSerializer(Types.STRING), new PlannedItemSerializer()));
-        this.count = context.getState(new ValueStateDescriptor<>("item-count", Types.INT));
+        this.count = context.getState(countDescriptor());
         this.timer = context.getState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = context.getState(
                 new ValueStateDescriptor<>("recent-ids", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
         this.timeToLive = timeToLive;
         this.maximumItems = maximumItems;
+    }
+
+    /** Describes a state that has one entry per customer. */
+    static ValueStateDescriptor<Integer> countDescriptor() {
+        return new ValueStateDescriptor<>("item-count", Types.INT);
     }
 
     /** Whether a record of this id has been taken in before. */
@@ -74,8 +79,24 @@ final class CustomerItems {
     }
 
     void put(PlannedItem item, TimerService timers) throws Exception {
-        items.put(item.placement().item().itemId(), StoredItem.of(item));
+        putWithoutTimer(item);
         armNoLaterThan(item.wakeAt(timeToLive), timers);
+    }
+
+    /** Leaves the customer's timer as it is. A tick that has become earlier waits for that timer, or for the item's next record. */
+    void putWithoutTimer(PlannedItem item) throws Exception {
+        items.put(item.placement().item().itemId(), StoredItem.of(item));
+    }
+
+    /** Returns the names of the items that are not resident. */
+    List<String> movable() throws Exception {
+        List<String> names = new ArrayList<>();
+        for (Map.Entry<String, StoredItem> entry : items.entries()) {
+            if (entry.getValue() instanceof StoredItem.Whole) {
+                names.add(entry.getKey());
+            }
+        }
+        return names;
     }
 
     void remove(String itemId, TimerService timers) throws Exception {

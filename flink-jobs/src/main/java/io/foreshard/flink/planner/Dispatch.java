@@ -76,16 +76,23 @@ final class Dispatch {
             item.placement().withdrawMove();
             return false;
         }
-        metrics.movesDecided.inc();
         if (mode == Mode.ADVISE) {
-            LOG.info("advice: {} should move to {}: {}", move.item(), target.get(), move.reason());
-            entries.add(Ledger.advice(move, now));
+            advise(item, move, target.get());
             return false;
         }
+        metrics.movesDecided.inc();
         MigrationRequest request = Requests.of(move, target.get(), group, now);
         item.requested(request.getId(), move.benefit().meanMillis());
         requests.add(request);
         return true;
+    }
+
+    private void advise(PlannedItem item, Move move, PartitionId target) {
+        if (item.advise(move.target(), move.deadline())) {
+            metrics.movesDecided.inc();
+            LOG.info("advice: {} should move to {}: {}", move.item(), target, move.reason());
+            entries.add(Ledger.advice(move, now));
+        }
     }
 
     private void stay(PlannedItem item, Stay stay) {

@@ -65,7 +65,13 @@ final class PlacementFunction
     private transient Erasures erasures;
     private transient RecentMoves moves;
     private transient Explanations explanations;
+    private transient AdviceReview review;
     private transient boolean restored;
+
+    /** Stores an item that has changed. */
+    private interface ItemWriter {
+        void write(PlannedItem item) throws Exception;
+    }
 
     /** @param submittedMillis the clock time at which the job was submitted */
     PlacementFunction(PlannerSettings settings, long submittedMillis) {
@@ -78,6 +84,7 @@ final class PlacementFunction
         population = new PopulationState(getRuntimeContext().getTaskInfo(), context.getOperatorStateStore());
         demands = new OperatorDemands(settings, context.getOperatorStateStore());
         erasures = new Erasures(context.getOperatorStateStore());
+        review = new AdviceReview(context, settings.planner().mode());
         restored = context.isRestored();
     }
 
@@ -96,7 +103,9 @@ final class PlacementFunction
         metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());
         ledger = new Ledger(settings, population.population(), metrics, startWithoutState());
         moves = new RecentMoves(getRuntimeContext(), settings.itemTimeToLive());
-        explanations = new Explanations(new Standings(settings.placement(), demands.constraints(), decider));
+        explanations = new Explanations(
+                new Standings(settings.placement(), demands.constraints(), decider),
+                settings.placement().rules());
     }
 
     private OptionalLong startWithoutState() {
@@ -109,6 +118,35 @@ final class PlacementFunction
     public void processBroadcastElement(PlannerRecord record, Context context, Collector<MigrationRequest> out)
             throws Exception {
         demands.put(record);
+        long watermark = context.currentWatermark();
+        if (!review.isDue() || watermark == Long.MIN_VALUE || watermark == Long.MAX_VALUE) {
+            return;
+        }
+        if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == Dispatch.Mode.ACT) {
+            context.applyToKeyedState(CustomerItems.countDescriptor(), (customer, count) -> reviewAdvice(context, out));
+            review.complete();
+        }
+    }
+
+    /**
+     * Decides again about the advised items of the current customer. A long run is reported only when it has doubled, so the next record about a busy item may
+     * be hours away. Only a broadcast record can reach all customers, and the executors send the partitions' statuses every few seconds.
+     */
+    private void reviewAdvice(Context context, Collector<MigrationRequest> out) throws Exception {
+        for (String itemId : items.movable()) {
+            PlannedItem item = items.find(itemId).orElseThrow();
+            item.placement().withdrawHint(); // it may only have been logged
+            if (item.advisedTarget().isEmpty()) {
+                items.putWithoutTimer(item);
+            } else {
+                Instant now = item.advance(context.currentWatermark());
+                Dispatch dispatch = new Dispatch(demands.constraints(), metrics, Dispatch.Mode.ACT, now);
+                finish(item, decider.onTick(item.placement(), now), now, dispatch, items::putWithoutTimer);
+                dispatch.requests().forEach(out::collect);
+                dispatch.hints().forEach(hint -> context.output(PlannerGraph.HINTS, hint));
+                dispatch.entries().forEach(entry -> context.output(PlannerGraph.ENTRIES, entry));
+            }
+        }
     }
 
     @Override
@@ -152,7 +190,8 @@ final class PlacementFunction
                     : items.find(itemId).stream().toList();
             long watermark = timers.currentWatermark();
             report.setPlacements(asked.stream()
-                    .map(item -> explanations.of(item, mode(item.timeAt(watermark), timers), watermark))
+                    .map(item -> explanations.of(
+                            item, mode(item.timeAt(watermark), timers.currentProcessingTime()), watermark))
                     .toList());
             context.output(Queries.REPORTS, report.setMoves(moves.all()).build());
         }
@@ -186,7 +225,7 @@ final class PlacementFunction
         Instant now = item.advance(decisionMillis(record, eventMillis, context.currentWatermark()));
         // A score or a tick of the present may have overtaken old runs, which must still move nothing.
         Instant happened = record.value() instanceof AccessRun ? Instant.ofEpochMilli(eventMillis) : now;
-        Dispatch.Mode mode = mode(happened, context.timerService());
+        Dispatch.Mode mode = mode(happened, context.currentProcessingTime());
         if (mode != Dispatch.Mode.ACT) {
             item.placement().holdBack();
         }
@@ -194,7 +233,7 @@ final class PlacementFunction
         List<PlacementDecision> decisions = intake.take(item, record, now);
         Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode, now);
         dispatch.book(ledger.observe(item, record, asked, now));
-        finish(item, decisions, now, dispatch, context.timerService());
+        finish(item, decisions, now, dispatch, changed -> items.put(changed, context.timerService()));
         items.remember(record.id());
         send(dispatch, context, out);
     }
@@ -236,7 +275,8 @@ final class PlacementFunction
                 watermark - timestamp > settings.placement().tickInterval().toMillis();
         long eventMillis = behind ? watermark : timestamp;
         Instant now = Instant.ofEpochMilli(eventMillis);
-        Dispatch dispatch = new Dispatch(demands.constraints(), metrics, mode(now, context.timerService()), now);
+        Dispatch dispatch =
+                new Dispatch(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
         for (String itemId : items.due(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
@@ -253,7 +293,7 @@ final class PlacementFunction
             return;
         }
         Instant now = item.advance(eventMillis);
-        finish(item, decider.onTick(item.placement(), now), now, dispatch, timers);
+        finish(item, decider.onTick(item.placement(), now), now, dispatch, changed -> items.put(changed, timers));
     }
 
     private void forget(String itemId, TimerService timers) throws Exception {
@@ -261,8 +301,8 @@ final class PlacementFunction
         items.remove(itemId, timers);
     }
 
-    private Dispatch.Mode mode(Instant eventTime, TimerService timers) {
-        Instant clock = Instant.ofEpochMilli(timers.currentProcessingTime());
+    private Dispatch.Mode mode(Instant eventTime, long clockMillis) {
+        Instant clock = Instant.ofEpochMilli(clockMillis);
         Duration lag = Duration.between(eventTime, settings.timeScale().toEventTime(clock));
         Dispatch.Mode configured = settings.planner().mode() == PlannerConfiguration.Mode.ADVISE
                 ? Dispatch.Mode.ADVISE
@@ -272,7 +312,7 @@ final class PlacementFunction
 
     /** Dispatches the decisions for an item and for the items that move with it, and stores the item. */
     private void finish(
-            PlannedItem item, List<PlacementDecision> decisions, Instant now, Dispatch dispatch, TimerService timers)
+            PlannedItem item, List<PlacementDecision> decisions, Instant now, Dispatch dispatch, ItemWriter writer)
             throws Exception {
         Optional<String> group = decisions.stream()
                 .filter(decision ->
@@ -281,14 +321,13 @@ final class PlacementFunction
                 .findFirst();
         Optional<Move> leader = dispatch.take(item, decisions, group.orElse(null));
         item.tickAt(decider.nextTick(item.placement(), now));
-        items.put(item, timers);
+        writer.write(item);
         if (leader.isPresent() && group.isPresent()) {
-            follow(leader.get(), group.get(), now, dispatch, timers);
+            follow(leader.get(), group.get(), now, dispatch, writer);
         }
     }
 
-    private void follow(Move leader, String group, Instant now, Dispatch dispatch, TimerService timers)
-            throws Exception {
+    private void follow(Move leader, String group, Instant now, Dispatch dispatch, ItemWriter writer) throws Exception {
         Map<ItemId, PlannedItem> others = new HashMap<>();
         for (PlannedItem other : items.others(leader.item())) {
             other.advance(now.toEpochMilli());
@@ -299,7 +338,7 @@ final class PlacementFunction
         for (Move move : groups.followers(leader, placements, now)) {
             PlannedItem follower = requireNonNull(others.get(move.item()));
             dispatch.take(follower, List.of(move), group);
-            items.put(follower, timers);
+            writer.write(follower);
         }
     }
 

@@ -6,20 +6,26 @@ import io.foreshard.core.placement.ledger.StayBook;
 import io.foreshard.core.placement.ledger.WaitingBook;
 import io.foreshard.core.window.UnlockedStreams;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
 import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One item as the job keeps it: its placement, how far its event time has come, when it is due next, and the pending
- * request. Not thread-safe.
+ * One item as the job keeps it: its placement, how far its event time has come, when it is due next, the pending
+ * request, and the latest advice. Not thread-safe.
  */
 final class PlannedItem {
 
-    private static final int VERSION = 5;
+    private static final int VERSION = 6;
+
+    /** The version of release 0.4. Up to it, advice was stored as a pending move without a request. */
+    private static final int WITHOUT_ADVICE = 5;
 
     /** The version of release 0.3. */
     private static final int WITHOUT_WAITING = 4;
@@ -45,6 +51,20 @@ final class PlannedItem {
     private double predictedMillis;
     private long movedAtMillis = NOT_MOVED;
     private boolean imposed;
+    private @Nullable Advised advised;
+
+    /** The same move is not advised again before this event time. */
+    private record Advised(Region target, long untilMillis) {
+
+        void writeTo(DataOutput out) throws IOException {
+            out.writeUTF(target.name());
+            out.writeLong(untilMillis);
+        }
+
+        static Advised readFrom(DataInput in) throws IOException {
+            return new Advised(new Region(in.readUTF()), in.readLong());
+        }
+    }
 
     PlannedItem(ItemPlacement placement, Instant now) {
         this(placement, new StayBook(placement.homeRegion(), now), now);
@@ -90,12 +110,14 @@ final class PlannedItem {
     void moved(boolean asked) {
         movedAtMillis = nowMillis;
         imposed = !asked;
+        advised = null;
     }
 
     /** The item is in another region, and no move is known that has brought it there. */
     void forgetMove() {
         movedAtMillis = NOT_MOVED;
         imposed = false;
+        advised = null;
     }
 
     Optional<Long> movedAtMillis() {
@@ -124,6 +146,23 @@ final class PlannedItem {
     void requested(String id, double benefitMillis) {
         requestId = id;
         predictedMillis = benefitMillis;
+        advised = null;
+    }
+
+    /** Takes the move that was just decided as advice, so that it is not pending. Returns whether the advice is worth an entry in the ledger. */
+    boolean advise(Region target, Instant deadline) {
+        placement.withdrawMove();
+        if (advised != null && advised.target().equals(target) && nowMillis < advised.untilMillis()) {
+            return false;
+        }
+        advised = new Advised(target, deadline.toEpochMilli());
+        placement.withdrawReason();
+        return true;
+    }
+
+    /** Returns the region of the latest advice, unless the item has moved or a move was requested since. */
+    Optional<Region> advisedTarget() {
+        return Optional.ofNullable(advised).map(Advised::target);
     }
 
     /** What the move that is asked for is expected to save; 0 if none is. */
@@ -131,7 +170,7 @@ final class PlannedItem {
         return predictedMillis;
     }
 
-    /** Returns the region of the move that was requested and has not ended. A move that was only advised is none. */
+    /** Returns the region of the move that was requested and has not ended. */
     Optional<Region> askedFor(Instant now) {
         return requestId.equals(NO_REQUEST) ? Optional.empty() : placement.pendingTarget(now);
     }
@@ -168,6 +207,10 @@ final class PlannedItem {
         out.writeBoolean(imposed);
         book.writeTo(out);
         waiting.writeTo(out);
+        out.writeBoolean(advised != null);
+        if (advised != null) {
+            advised.writeTo(out);
+        }
         out.write(placement.toBytes());
         return bytes.toByteArray();
     }
@@ -188,6 +231,7 @@ final class PlannedItem {
             boolean imposed = version > WITHOUT_MOVE && in.readBoolean();
             StayBook book = StayBook.readFrom(in, version != WITHOUT_FORECAST);
             WaitingBook waiting = version > WITHOUT_WAITING ? WaitingBook.readFrom(in) : new WaitingBook();
+            Advised advised = version > WITHOUT_ADVICE && in.readBoolean() ? Advised.readFrom(in) : null;
             PlannedItem item = new PlannedItem(
                     ItemPlacement.fromBytes(in.readNBytes(in.available())), book, Instant.ofEpochMilli(now));
             item.waiting = waiting;
@@ -197,9 +241,21 @@ final class PlannedItem {
             item.predictedMillis = predicted;
             item.movedAtMillis = movedAt;
             item.imposed = imposed;
+            item.advised = advised;
+            if (version <= WITHOUT_ADVICE) {
+                item.convertPendingAdvice();
+            }
             return item;
         } catch (IOException e) {
             throw new IllegalArgumentException("planned item of " + bytes.length + " bytes is cut off", e);
+        }
+    }
+
+    private void convertPendingAdvice() {
+        Optional<Region> pending = placement.pendingTarget(Instant.ofEpochMilli(nowMillis));
+        if (pending.isPresent() && requestId.equals(NO_REQUEST)) {
+            placement.withdrawMove();
+            advised = new Advised(pending.get(), nowMillis);
         }
     }
 }

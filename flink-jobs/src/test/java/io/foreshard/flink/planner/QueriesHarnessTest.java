@@ -40,7 +40,7 @@ class QueriesHarnessTest {
     private static final Instant VISIT = MIDNIGHT.plusSeconds(600);
 
     /** A run of an item whose first home is in Europe, with one access per millisecond. */
-    private static PlannerRecord run(ItemId item, String region, Instant start, int length) {
+    static PlannerRecord run(ItemId item, String region, Instant start, int length) {
         AccessRun any = Turns.of(item, "eu-west-1", 3, MIDNIGHT, MIDNIGHT.plusSeconds(3600))
                 .get(0);
         return PlannerRecord.of(AccessRun.newBuilder(any)
@@ -53,11 +53,11 @@ class QueriesHarnessTest {
                 .build());
     }
 
-    private static PlacementHarness usedAtHome(Map<String, Object> settings, ItemId item) throws Exception {
+    static PlacementHarness usedAtHome(Map<String, Object> settings, ItemId item) throws Exception {
         return PlacementHarness.open(settings).reach(MIDNIGHT).give(run(item, "eu-west", MIDNIGHT, 1));
     }
 
-    private static PlacementHarness visit(PlacementHarness harness, ItemId item) throws Exception {
+    static PlacementHarness visit(PlacementHarness harness, ItemId item) throws Exception {
         return harness.reach(VISIT).give(run(item, "us-east", VISIT, 1));
     }
 

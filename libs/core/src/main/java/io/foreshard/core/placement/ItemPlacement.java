@@ -121,7 +121,7 @@ public final class ItemPlacement {
         moves.withdrawHint();
     }
 
-    /** The reason for staying that was just decided will not be published. */
+    /** The latest reason for staying will not be published or no longer holds, so the same one is news again. */
     public void withdrawReason() {
         reasons.clear();
     }

@@ -32,7 +32,7 @@ public record Standing(
         CONTROL_GROUP("That changes only with the options of the control group. You can still move it by hand."),
         POLICY("That changes when the policy is changed or removed."),
         NO_ROOM("That changes when a partition of that region accepts items again."),
-        ADVISING("That changes when planner.mode is set to act."),
+        ADVISING("That changes when the planner is restarted with planner.mode set to act."),
         CATCHING_UP("That changes when the planner has caught up with the clock."),
         DUE("The planner asks for the move when it next looks at the item."),
         MOVING("The request is given up if it has not been carried out by its deadline."),
@@ -47,11 +47,6 @@ public record Standing(
         /** Returns a sentence on when the cause may end. */
         public String outlook() {
             return outlook;
-        }
-
-        /** Returns whether the planner has decided for a move. */
-        public boolean isMove() {
-            return this == DUE || this == MOVING || this == PROBATION;
         }
     }
 
