@@ -94,9 +94,17 @@ function benefit(ledger) {
       ['Waiting saved', one => duration(one.saved), 'number'],
       ['Sent between regions', one => bytes(one.sent), 'number'],
     ], means, one => one.name),
-    ledger.advisedMoves > 0 && h('p', {class: 'soft'},
-      `The planner has advised ${plural(ledger.advisedMoves, 'move')} with a predicted saving of ${duration(ledger.advisedSavingMillis)}.`),
+    ...advice(ledger).map(text => h('p', {class: 'soft'}, text)),
   ];
+}
+
+function advice({advisedMoves, advisedSavingMillis, uncheckedAdvice, assumedAdvice}) {
+  const sum = ({moves, savingMillis}) => `${plural(moves, 'move')} with a predicted saving of ${duration(savingMillis)}`;
+  return [
+    advisedMoves > 0 && `The planner has advised ${sum({moves: advisedMoves, savingMillis: advisedSavingMillis})}.`,
+    uncheckedAdvice?.moves > 0 && `That includes ${sum(uncheckedAdvice)} for items whose data has not been checked yet.`,
+    assumedAdvice?.moves > 0 && `Advice for items without data is not counted, since their homes are only assumed: ${sum(assumedAdvice)}.`,
+  ].filter(Boolean);
 }
 
 /** A named pause may end at any time, so an operator can add another beside it. */

@@ -13,6 +13,10 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.actions.Author;
@@ -20,6 +24,8 @@ import io.foreshard.operations.actions.Control;
 import io.foreshard.operations.actions.Controls;
 import io.foreshard.operations.explain.Explanation;
 import io.foreshard.operations.kafka.JobQueries;
+import io.foreshard.operations.ledger.Benefit;
+import io.foreshard.operations.ledger.RecentLedger;
 import io.foreshard.operations.moves.History;
 import io.foreshard.operations.moves.HistorySearch;
 import io.foreshard.operations.moves.PastMove;
@@ -30,6 +36,8 @@ import io.foreshard.operations.status.Overview;
 import io.foreshard.operations.status.RecentFlows;
 import io.foreshard.operations.status.Status;
 import io.foreshard.runtime.Resources;
+import io.foreshard.schemas.LedgerEntry;
+import io.foreshard.schemas.LedgerKind;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.ReportingJob;
@@ -53,6 +61,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -241,6 +250,50 @@ class OperationsIT {
                 Health.UNKNOWN,
                 health.judge(ReportingJob.ANALYZER, false, Optional.of(new JobHealth.Lag(0, Duration.ZERO)))
                         .health());
+    }
+
+    private void publishAdvice(String key, String home, double savingMillis) {
+        ItemId item = ItemId.parse(key);
+        LedgerEntry advice = LedgerEntry.newBuilder()
+                .setId(key)
+                .setCustomerId(item.customerId())
+                .setItemId(item.itemId())
+                .setKind(LedgerKind.ADVICE)
+                .setPreviousRegion(home)
+                .setRegion(home.equals("eu") ? "us" : "eu")
+                .setBegin(start.toEpochMilli())
+                .setEnd(start.toEpochMilli())
+                .setControl(false)
+                .setPredictedMillis(savingMillis)
+                .build();
+        servers.publish(
+                Topic.PLACEMENT_LEDGER, RecordKeys.ofCustomer(item.customerId()), LedgerEntry.class, List.of(advice));
+    }
+
+    @Test
+    void adviceForItemsWithoutDataStandsApartAndAStoreThatIsDownProvesNothing() {
+        ItemId stored = new ItemId("ida", "cart");
+        long epoch = new ShardMap(servers.etcd()).locate(stored).home().epoch();
+        Mutation put = new Mutation.Put(
+                new ItemValue.StringValue(Bytes.utf8("pears")),
+                new Mutation.Expiry.Never(),
+                Mutation.Condition.ALWAYS,
+                false);
+        var unused = servers.store(Samples.EU).apply(stored, epoch, OperationId.of(UUID.randomUUID()), put);
+        publishAdvice("ida:cart", "eu", 1);
+        publishAdvice("ida:*", "eu", 20);
+        publishAdvice("ida:unwritten", "eu", 300);
+        publishAdvice("ghost:*", "eu", 4_000);
+        publishAdvice("uma:cart", "us", 50_000);
+
+        Benefit benefit = new RecentLedger(servers).read(Instant.now());
+
+        assertEquals(new Benefit.AdviceSum(2, 4_300), benefit.assumedAdvice());
+        assertEquals(new Benefit.AdviceSum(1, 50_000), benefit.uncheckedAdvice());
+        assertEquals(50_021, benefit.advisedSavingMillis());
+        assertTrue(
+                benefit.sentences().stream().anyMatch(text -> text.matches(".*was not checked: .*us-1.*")),
+                benefit::toString);
     }
 
     @Test

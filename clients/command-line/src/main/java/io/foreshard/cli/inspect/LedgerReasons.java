@@ -27,7 +27,7 @@ final class LedgerReasons {
     }
 
     void add(LedgerEntry entry) {
-        if (entry.getKind() == LedgerKind.REASON
+        if ((entry.getKind() == LedgerKind.REASON || entry.getKind() == LedgerKind.ADVICE)
                 && entry.getCustomerId().equals(customer)
                 && entry.getEnd() >= sinceMillis) {
             byId.putIfAbsent(entry.getId(), entry);
@@ -45,7 +45,7 @@ final class LedgerReasons {
         return byId.values().stream()
                 .map(entry -> timeOf(entry) + " " + VisibleText.of(customer + ":" + entry.getItemId()) + " stays in "
                         + entry.getPreviousRegion() + " and does not move to " + entry.getRegion() + ": "
-                        + entry.getReason() + "\n")
+                        + reasonOf(entry) + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -57,8 +57,14 @@ final class LedgerReasons {
                         .put("item", entry.getItemId())
                         .put("home", entry.getPreviousRegion())
                         .put("wanted", entry.getRegion())
-                        .put("reason", entry.getReason()));
+                        .put("reason", reasonOf(entry)));
         return all.toPrettyString();
+    }
+
+    private static String reasonOf(LedgerEntry entry) {
+        return entry.getKind() == LedgerKind.ADVICE
+                ? "the planner would move it, but it only advises; " + entry.getReason()
+                : entry.getReason();
     }
 
     private static Instant timeOf(LedgerEntry entry) {

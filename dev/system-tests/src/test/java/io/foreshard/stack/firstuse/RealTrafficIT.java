@@ -253,7 +253,7 @@ class RealTrafficIT {
         entries.stream()
                 .filter(entry -> entry.getCustomerId().startsWith(prefix))
                 .forEach(totals::add);
-        return new ObjectMapper().readTree(totals.json()).path("treated");
+        return new ObjectMapper().readTree(totals.json(totals.advice())).path("treated");
     }
 
     private void awaitHome(ShippedTraffic traffic, ItemId item, Region region, Instant arrival) {

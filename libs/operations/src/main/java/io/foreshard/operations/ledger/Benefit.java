@@ -10,7 +10,9 @@ import java.util.List;
  * @param treated the customers that Foreshard may move
  * @param control the control group, which it never moves
  * @param imposed stays that began with a move by an operator, a policy or an evacuation; they count for neither of the others
- * @param advisedMoves moves that the planner has only advised
+ * @param advisedMoves the items that the planner has advised to move and that have not moved since, without those of {@code assumedAdvice}
+ * @param assumedAdvice the advice for items without data, whose homes are only assumed
+ * @param uncheckedAdvice the part of the advised moves for which the stores could not be asked
  * @param copiedBytes what sidecars have fetched from other regions ahead of requests
  * @param sentences the result in words
  */
@@ -21,12 +23,17 @@ public record Benefit(
         Group imposed,
         long advisedMoves,
         double advisedSavingMillis,
+        AdviceSum assumedAdvice,
+        AdviceSum uncheckedAdvice,
         long copiedBytes,
         List<String> sentences) {
 
     public Benefit {
         sentences = List.copyOf(sentences);
     }
+
+    /** Some advised moves and their predicted saving. */
+    public record AdviceSum(long moves, double savingMillis) {}
 
     /**
      * Sums over stays. A stay is the time that one item spends at one home.

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * Sums the ledger for the treated customers, the control group, and the stays that an operator or a policy has imposed. An entry counts once however often it
- * comes, and a stay that is still open counts with its latest figures. Not thread-safe.
+ * comes, and a stay that is still open counts with its latest figures. Of an item's advice only the latest counts, until the item moves. Not thread-safe.
  */
 public final class LedgerTotals {
 
@@ -32,9 +32,8 @@ public final class LedgerTotals {
     private final Map<StayKey, LedgerEntry> open = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Calibration calibration = new Calibration();
-    private long advised;
+    private final Map<String, AdvisedMove> advised = new HashMap<>();
     private long copiedBytes;
-    private double advisedMillis;
 
     private enum Account {
         TREATED,
@@ -62,7 +61,7 @@ public final class LedgerTotals {
         private Benefit.Group figures = new Benefit.Group(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
         private void add(LedgerEntry entry) {
-            items.add(entry.getCustomerId() + ":" + entry.getItemId());
+            items.add(itemOf(entry));
             Double waited = entry.getWaitedMillis(); // an entry of an earlier release has only its cost and saving
             figures = new Benefit.Group(
                     items.size(),
@@ -101,6 +100,7 @@ public final class LedgerTotals {
         if (entry.getEnd() < sinceMillis || entry.getKind() == LedgerKind.REASON) {
             return;
         }
+        advised.computeIfPresent(itemOf(entry), (item, advice) -> showsMoveAfter(entry, advice) ? null : advice);
         if (entry.getKind() == LedgerKind.OPEN_STAY) {
             open.merge(
                     StayKey.of(entry),
@@ -109,8 +109,10 @@ public final class LedgerTotals {
         } else if (entry.getKind() == LedgerKind.COPIES && seen.add(entry.getId())) {
             copiedBytes += entry.getBytes();
         } else if (entry.getKind() == LedgerKind.ADVICE && seen.add(entry.getId())) {
-            advised++;
-            advisedMillis += entry.getPredictedMillis();
+            advised.merge(
+                    itemOf(entry),
+                    AdvisedMove.of(entry),
+                    (known, next) -> next.time().isBefore(known.time()) ? known : next);
         } else if (entry.getKind() == LedgerKind.STAY && seen.add(entry.getId())) {
             closed.computeIfAbsent(Account.of(entry), unused -> new Sums()).add(entry);
             Double expected = entry.getExpectedAccesses();
@@ -120,6 +122,21 @@ public final class LedgerTotals {
         }
     }
 
+    private static String itemOf(LedgerEntry entry) {
+        return entry.getCustomerId() + ":" + entry.getItemId();
+    }
+
+    private static boolean showsMoveAfter(LedgerEntry entry, AdvisedMove advice) {
+        return (entry.getKind() == LedgerKind.STAY || entry.getKind() == LedgerKind.OPEN_STAY)
+                && entry.getBegin() >= advice.time().toEpochMilli()
+                && !entry.getRegion().equals(advice.home());
+    }
+
+    /** Returns the advice as the ledger has it. {@link AdvisedHomes} adds what the stores know, and the sums below take its result. */
+    public Advice advice() {
+        return new Advice(List.copyOf(advised.values()), null);
+    }
+
     private Benefit.Group group(Account account) {
         Sums sums = closed.getOrDefault(account, new Sums()).copy();
         open.values().stream().filter(entry -> Account.of(entry) == account).forEach(sums::add);
@@ -127,7 +144,7 @@ public final class LedgerTotals {
     }
 
     /** @param since the clock time from which the entries count */
-    Benefit benefit(Instant since) {
+    Benefit benefit(Instant since, Advice advice) {
         Benefit.Group treated = group(Account.TREATED);
         Benefit.Group control = group(Account.CONTROL);
         Benefit.Group imposed = group(Account.IMPOSED);
@@ -136,13 +153,15 @@ public final class LedgerTotals {
                 treated,
                 control,
                 imposed,
-                advised,
-                advisedMillis,
+                advice.counted().moves(),
+                advice.counted().savingMillis(),
+                advice.assumed(),
+                advice.unchecked(),
                 copiedBytes,
-                sentences(treated, control, imposed));
+                sentences(treated, control, imposed, advice));
     }
 
-    private List<String> sentences(Benefit.Group treated, Benefit.Group control, Benefit.Group imposed) {
+    private List<String> sentences(Benefit.Group treated, Benefit.Group control, Benefit.Group imposed, Advice advice) {
         List<String> sentences = new ArrayList<>();
         if (treated.moves() > 0 || treated.savedByMovesMillis() != 0) {
             sentences.add("The planner has made " + Words.count(treated.moves(), "move") + ". Its moves have "
@@ -163,10 +182,7 @@ public final class LedgerTotals {
             sentences.add("Operators and policies have made " + Words.count(imposed.moves(), "move")
                     + ". The stays after them count for neither group.");
         }
-        if (advised > 0) {
-            sentences.add("The planner has advised " + Words.count(advised, "move") + " with a predicted saving of "
-                    + seconds(advisedMillis) + ".");
-        }
+        sentences.addAll(advice.sentences());
         return sentences;
     }
 
@@ -182,7 +198,7 @@ public final class LedgerTotals {
     }
 
     /** Returns a table for people. */
-    public String table() {
+    public String table(Advice advice) {
         List<Benefit.Group> groups =
                 Arrays.stream(Account.values()).map(this::group).toList();
         StringBuilder text = new StringBuilder(line("", List.of("treated", "control", "imposed")));
@@ -203,23 +219,31 @@ public final class LedgerTotals {
         row.accept("... reversed before paying off", Benefit.Group::returned);
         row.accept("saving, predicted", group -> seconds(group.predictedMillis()));
         row.accept("saving, actual", group -> seconds(group.savedMillis()));
-        text.append(calibration.chart());
-        if (advised > 0) {
-            text.append("Advised, not carried out: " + advised + " moves with a predicted saving of "
-                    + seconds(advisedMillis) + "\n");
+        return text.append(calibration.chart()).append(linesOf(advice)).toString();
+    }
+
+    private static String linesOf(Advice advice) {
+        StringBuilder text = new StringBuilder();
+        Benefit.AdviceSum counted = advice.counted();
+        if (counted.moves() > 0) {
+            text.append("Advised, not carried out: " + counted.moves() + " moves with a predicted saving of "
+                    + seconds(counted.savingMillis()) + "\n");
         }
+        advice.caveats().forEach(sentence -> text.append(sentence).append('\n'));
         return text.toString();
     }
 
     /** Returns the same for programs, in the units of the ledger's entries. */
-    public String json() {
+    public String json(Advice advice) {
         ObjectNode all = JsonNodeFactory.instance.objectNode();
         for (Account account : Account.values()) {
             all.set(account.name().toLowerCase(Locale.ROOT), OperationsJson.tree(group(account)));
         }
         calibration.writeTo(all.putArray("calibration"));
-        return all.put("advisedMoves", advised)
-                .put("advisedSavingMillis", advisedMillis)
+        all.set("assumedAdvice", OperationsJson.tree(advice.assumed()));
+        all.set("uncheckedAdvice", OperationsJson.tree(advice.unchecked()));
+        return all.put("advisedMoves", advice.counted().moves())
+                .put("advisedSavingMillis", advice.counted().savingMillis())
                 .put("copiedBytes", copiedBytes)
                 .toPrettyString();
     }
@@ -232,7 +256,7 @@ public final class LedgerTotals {
         return group.accesses() == 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", millis / group.accesses());
     }
 
-    private static String seconds(double millis) {
+    public static String seconds(double millis) {
         return Words.decimal(millis / MILLIS_PER_SECOND) + " s";
     }
 

@@ -21,13 +21,18 @@ public final class RecentLedger {
     /** These take about 20 MB. */
     private static final int MAX_ENTRIES = 50_000;
 
+    /** The status and the overview wait for the check of advised items. What it does not reach is left to the next call. */
+    private static final Duration CHECK_BUDGET = Duration.ofSeconds(1);
+
     private final Servers servers;
+    private final AdvisedHomes homes;
     private final TopicTail tail = new TopicTail(2L * MAX_ENTRIES);
     private final Deque<LedgerEntry> entries = new ArrayDeque<>();
     private boolean truncated;
 
     public RecentLedger(Servers servers) {
         this.servers = servers;
+        this.homes = new AdvisedHomes(servers, CHECK_BUDGET);
     }
 
     public synchronized Benefit read(Instant now) {
@@ -46,7 +51,7 @@ public final class RecentLedger {
         }
         LedgerTotals totals = new LedgerTotals(since.toEpochMilli());
         entries.forEach(totals::add);
-        return totals.benefit(scale.toClockTime(since));
+        return totals.benefit(scale.toClockTime(since), homes.check(totals.advice(), now));
     }
 
     private void restart() {

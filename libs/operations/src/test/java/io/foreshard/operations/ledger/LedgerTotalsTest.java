@@ -25,9 +25,11 @@ class LedgerTotalsTest {
     }
 
     private static String row(LedgerTotals totals, String name) {
-        List<String> rows =
-                totals.table().lines().filter(line -> line.startsWith(name)).toList();
-        assertEquals(1, rows.size(), totals::table);
+        List<String> rows = totals.table(totals.advice())
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .toList();
+        assertEquals(1, rows.size(), () -> totals.table(totals.advice()));
         return rows.get(0).substring(34).strip().replaceAll(" {2,}", " | ");
     }
 
@@ -51,7 +53,8 @@ class LedgerTotalsTest {
         assertEquals("10.0 ms | 80.0 ms | -", row(totals, "latency cost"));
         assertEquals("9.0 s | 0.0 s | 0.0 s", row(totals, "saving, predicted"));
         assertEquals("2.5 s | 0.0 s | 0.0 s", row(totals, "saving, actual"));
-        assertTrue(totals.json().contains("\"savedMillis\" : 2500.0"), totals::json);
+        assertTrue(
+                totals.json(totals.advice()).contains("\"savedMillis\" : 2500.0"), () -> totals.json(totals.advice()));
     }
 
     /** Twenty stays, of which the n-th was expected to bring n accesses and brought twice as many. */
@@ -64,7 +67,7 @@ class LedgerTotalsTest {
                     .build());
         }
         totals.add(stay("unknown", false, 1000, 0).build());
-        List<String> chart = totals.table()
+        List<String> chart = totals.table(totals.advice())
                 .lines()
                 .dropWhile(line -> !line.contains("forecast  "))
                 .skip(1)
@@ -74,7 +77,8 @@ class LedgerTotalsTest {
         assertEquals(
                 "19.5      39.0  " + "#".repeat(20) + "|" + "#".repeat(19),
                 chart.get(9).strip());
-        assertTrue(totals.json().contains("\"actualAccesses\" : 39.0"), totals::json);
+        assertTrue(
+                totals.json(totals.advice()).contains("\"actualAccesses\" : 39.0"), () -> totals.json(totals.advice()));
     }
 
     @Test
@@ -118,9 +122,42 @@ class LedgerTotalsTest {
                 .setPredictedMillis(1500)
                 .build());
         assertTrue(
-                totals.table().endsWith("Advised, not carried out: 1 moves with a predicted saving of 1.5 s\n"),
-                totals::table);
+                totals.table(totals.advice())
+                        .contains("Advised, not carried out: 1 moves with a predicted saving of 1.5 s\n"),
+                () -> totals.table(totals.advice()));
         assertEquals("0 | 0 | 0", row(totals, "items"));
+    }
+
+    private static LedgerEntry advice(String customer, long time, double saving) {
+        return stay(customer, false, 0, 0)
+                .setId(customer + time)
+                .setKind(LedgerKind.ADVICE)
+                .setPreviousRegion("us")
+                .setBegin(time)
+                .setEnd(time)
+                .setPredictedMillis(saving)
+                .build();
+    }
+
+    @Test
+    void onlyTheLatestAdviceOfAnItemCounts() {
+        LedgerTotals totals = new LedgerTotals(0);
+        List.of(advice("a", 10, 1000), advice("a", 30, 200), advice("a", 20, 4000), advice("b", 10, 30))
+                .forEach(totals::add);
+        assertEquals(new Benefit.AdviceSum(2, 230), totals.advice().counted());
+    }
+
+    @Test
+    void adviceEndsWhenItsItemMoves() {
+        LedgerTotals totals = new LedgerTotals(0);
+        totals.add(advice("a", 10, 1000));
+        totals.add(open("a", "earlier stay", 1).build());
+        totals.add(open("a", "same home", 1).setRegion("us").setBegin(20).build());
+        assertEquals(1, totals.advice().moves().size());
+
+        totals.add(open("a", "moved", 0).setBegin(30).build());
+        totals.add(advice("a", 10, 1000));
+        assertEquals(List.of(), totals.advice().moves());
     }
 
     @Test
