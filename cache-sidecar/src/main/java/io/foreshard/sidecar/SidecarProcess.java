@@ -8,6 +8,7 @@ import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.ShardMapConfiguration;
 import io.foreshard.configuration.SidecarConfiguration;
 import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.StartOptions;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -173,7 +174,7 @@ final class SidecarProcess implements Service {
         FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, FIRST_CONTACT);
         keyRules = new KeyRuleAgreement(
                 configuration,
-                new KeyRuleRegister(etcd),
+                new KeyRuleRegister(etcd, StartOptions.ofSidecar(configuration)),
                 stores.values(),
                 map.rule().orElseThrow());
         agreeOnKeyRules(lease, etcdAnswers);

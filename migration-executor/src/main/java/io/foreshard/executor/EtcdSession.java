@@ -1,6 +1,7 @@
 package io.foreshard.executor;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.StartOptions;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
@@ -40,6 +41,7 @@ final class EtcdSession {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final ExecutorIdentity self;
+    private final StartOptions options;
     private final Resources resources;
     private final EtcdClient client;
     private final ControlPlane plane;
@@ -51,6 +53,7 @@ final class EtcdSession {
     /** It does not wait for etcd. The lease is the caller's to close, because it has to end before what may take long. */
     EtcdSession(ForeshardConfiguration configuration, ExecutorIdentity self, Resources resources) {
         this.self = self;
+        this.options = StartOptions.ofExecutor(configuration);
         this.resources = resources;
         this.client = resources.add(EtcdClient.open(ConfiguredEtcd.options(configuration.etcd(), self.region())));
         Duration ttl = Duration.ofSeconds(
@@ -131,7 +134,7 @@ final class EtcdSession {
                 () -> isNameFree(membership) ? Optional.of(true) : Optional.empty());
         membership.join(
                 plane.lease(),
-                new Membership.Member(self.id(), address, Instant.now().toEpochMilli()));
+                new Membership.Member(self.id(), address, Instant.now().toEpochMilli(), options.encode()));
     }
 
     private boolean isNameFree(Membership membership) {

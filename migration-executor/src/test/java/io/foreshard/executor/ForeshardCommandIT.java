@@ -137,6 +137,9 @@ class ForeshardCommandIT {
     void reload_publishes_the_configured_values_and_withdraws_them() {
         Outcome sent = run("reload");
         assertEquals(0, sent.code(), sent.err());
+        assertTrue(
+                sent.out().contains("The options of the planner could not be compared. It did not answer within 3 s"),
+                sent.out());
         String held = run("tail", "analyzer-parameters").out();
         assertTrue(held.contains("\"readWeight\": 1.0") && held.contains("\"ended\": false"), held);
         assertEquals(0, run("reload", "--end").code());

@@ -11,13 +11,25 @@ public final class JobTimeout {
             names = "--timeout",
             paramLabel = "SECONDS",
             description = "How long to wait for the jobs' answers; default: ${DEFAULT-VALUE}")
-    private long seconds = Operations.DEFAULT_JOB_TIMEOUT.toSeconds();
+    private long seconds;
+
+    public JobTimeout() {
+        this(Operations.DEFAULT_JOB_TIMEOUT);
+    }
+
+    public JobTimeout(Duration byDefault) {
+        seconds = byDefault.toSeconds();
+    }
 
     public Operations open(DeploymentCommand command) {
+        Duration timeout = duration(command);
+        return Operations.open(command.deployment.configuration(), command.deployment.region(), timeout);
+    }
+
+    public Duration duration(DeploymentCommand command) {
         if (seconds < 1 || seconds > Duration.ofMinutes(10).toSeconds()) {
             throw command.wrongUse("--timeout " + seconds + ": expected 1 to 600");
         }
-        return Operations.open(
-                command.deployment.configuration(), command.deployment.region(), Duration.ofSeconds(seconds));
+        return Duration.ofSeconds(seconds);
     }
 }

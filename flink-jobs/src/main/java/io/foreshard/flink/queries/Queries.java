@@ -1,10 +1,12 @@
 package io.foreshard.flink.queries;
 
+import io.foreshard.configuration.StartOptions;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
+import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.CustomerQuery;
@@ -16,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -56,11 +59,24 @@ public final class Queries {
                 .uid("queries");
     }
 
-    /** Publishes reports. Somebody is waiting for them, so they never wait for a checkpoint. */
+    /** Publishes reports, each with the options that its job runs with. Somebody is waiting for them, so they never wait for a checkpoint. */
     public static void writeReports(DataStream<CustomerReport> reports, JobWiring wiring) {
         RecordSink.Keying<CustomerReport> byQuery =
                 report -> report.getQueryId().getBytes(StandardCharsets.UTF_8);
-        wiring.writeAtOnce(reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery));
+        String ofAnalyzer =
+                StartOptions.of(ReportingJob.ANALYZER, wiring.configuration()).encode();
+        String ofPlanner =
+                StartOptions.of(ReportingJob.PLANNER, wiring.configuration()).encode();
+        RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> Outgoing.of(report)
+                .withHeader(StartOptions.HEADER, report.getJob() == ReportingJob.ANALYZER ? ofAnalyzer : ofPlanner);
+        JobWiring withoutTransactions = new JobWiring(
+                wiring.environment(),
+                wiring.configuration(),
+                "reports",
+                DeliveryGuarantee.AT_LEAST_ONCE,
+                wiring.secrets());
+        withoutTransactions.write(
+                reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery), withOptions);
     }
 
     /** Returns whether the query asks for an explanation and is recent. A job that starts without a savepoint reads all old ones. */

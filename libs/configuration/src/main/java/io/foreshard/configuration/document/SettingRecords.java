@@ -1,14 +1,19 @@
 package io.foreshard.configuration.document;
 
+import io.foreshard.configuration.DurationText;
+import io.foreshard.configuration.Secret;
 import io.foreshard.core.Setting;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +153,39 @@ public final class SettingRecords {
         return ValueType.of(held).isPresent()
                 ? values.byPath().get(path)
                 : read(((Class<?>) held).asSubclass(Record.class), path, values);
+    }
+
+    /** Returns the options of a record that have a value, by their paths and as a file would have them. Secrets are left out. */
+    public static SortedMap<String, String> texts(Record record) {
+        SortedMap<String, String> texts = new TreeMap<>();
+        collect(record, record.getClass(), List.of(), texts);
+        return texts;
+    }
+
+    private static void collect(@Nullable Object value, Type held, List<String> path, Map<String, String> texts) {
+        if (value instanceof Map<?, ?> byName) {
+            byName.forEach((name, inner) -> collect(inner, argument(held, 1), append(path, name.toString()), texts));
+        } else if (value instanceof Record section && ValueType.of(held).isEmpty()) {
+            for (RecordComponent component : section.getClass().getRecordComponents()) {
+                Type type = component.getGenericType();
+                if (component.isAnnotationPresent(Setting.class)
+                        || ValueType.of(type).isEmpty()) {
+                    collect(valueOf(component, section), type, pathOf(component, path), texts);
+                }
+            }
+        } else if (value != null && !(value instanceof Secret)) {
+            texts.put(String.join(".", path), textOf(value));
+        }
+    }
+
+    private static String textOf(Object value) {
+        if (value instanceof Duration duration) {
+            return DurationText.format(duration);
+        }
+        if (value instanceof Double number) {
+            return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+        }
+        return value instanceof Enum<?> choice ? ValueType.choiceName(choice.name()) : value.toString();
     }
 
     private static List<String> pathOf(RecordComponent component, List<String> section) {

@@ -120,7 +120,7 @@ public record ValueType(String name, String expected, boolean list, Function<Str
         });
     }
 
-    private static String choiceName(String text) {
+    static String choiceName(String text) {
         return text.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

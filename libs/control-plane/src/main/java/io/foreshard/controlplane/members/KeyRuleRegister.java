@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.op.Op;
+import io.foreshard.configuration.StartOptions;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
@@ -13,6 +14,7 @@ import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +32,7 @@ public final class KeyRuleRegister {
 
     private final EtcdClient client;
     private final String key;
+    private final StartOptions options;
 
     /**
      * What etcd holds. A deployment without the key has no rules.
@@ -39,6 +42,12 @@ public final class KeyRuleRegister {
     public record Registered(KeyRules rules, long revision) {}
 
     public KeyRuleRegister(EtcdClient client) {
+        this(client, new StartOptions(Map.of()));
+    }
+
+    /** @param options are recorded with the sidecar that joins */
+    public KeyRuleRegister(EtcdClient client, StartOptions options) {
+        this.options = options;
         this.client = client;
         this.key = client.keys().keyRules();
     }
@@ -113,7 +122,8 @@ public final class KeyRuleRegister {
     }
 
     private Op member(String sidecar, long leaseId) {
-        return Ops.putUnderLease(client.keys().sidecars() + Long.toHexString(leaseId), Json.of("id", sidecar), leaseId);
+        ObjectNode value = Json.object().put("id", sidecar).put(RunningService.OPTIONS, options.encode());
+        return Ops.putUnderLease(client.keys().sidecars() + Long.toHexString(leaseId), Json.bytes(value), leaseId);
     }
 
     private static KeyRules decode(KeyValue stored) {

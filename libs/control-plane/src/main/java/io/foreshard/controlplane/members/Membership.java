@@ -36,8 +36,14 @@ public final class Membership implements AutoCloseable {
      * @param id unique among the executors
      * @param address where its HTTP API answers, or any other text for people
      * @param since clock time of its start, ms
+     * @param options its encoded start options; empty if it reports none
      */
-    public record Member(String id, String address, long since) {}
+    public record Member(String id, String address, long since, String options) {
+
+        public Member(String id, String address, long since) {
+            this(id, address, since, "");
+        }
+    }
 
     /**
      * Follows the members without being one.
@@ -92,6 +98,7 @@ public final class Membership implements AutoCloseable {
                 .put("id", self.id())
                 .put("address", self.address())
                 .put("since", self.since())
+                .put(RunningService.OPTIONS, self.options())
                 .put(LEVEL, ProtocolLevel.CURRENT.number())
                 .put(MOVES_CUSTOMERS, true);
     }
@@ -99,7 +106,11 @@ public final class Membership implements AutoCloseable {
     private static Member decode(KeyValue stored) {
         return Json.read(
                 stored,
-                node -> new Member(Json.text(node, "id"), Json.text(node, "address"), Json.number(node, "since")));
+                node -> new Member(
+                        Json.text(node, "id"),
+                        Json.text(node, "address"),
+                        Json.number(node, "since"),
+                        node.path(RunningService.OPTIONS).asText()));
     }
 
     /** Makes this process a member as long as it holds the lease. */

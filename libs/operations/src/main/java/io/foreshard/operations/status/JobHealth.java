@@ -8,7 +8,6 @@ import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.JobQueries;
 import io.foreshard.operations.kafka.Offsets;
 import io.foreshard.operations.kafka.TopicReading;
-import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobHealth {
 
-    /** Any id will do, because the jobs also answer for a customer that they do not know. */
-    private static final String PROBE = "foreshard-status";
-
     /** A job may be behind by this much, and by two intervals of its checkpoints. */
     private static final Duration TOLERATED_LAG = Duration.ofMinutes(5);
 
@@ -59,11 +55,31 @@ public final class JobHealth {
 
     /** Returns the rows of the jobs, and those of the access logs, whose figures come with the analyzer's answer. */
     public synchronized List<Status.Part> check() {
-        Map<ReportingJob, CustomerReport> answers = queries.ask(PROBE, null);
+        Map<ReportingJob, JobQueries.JobReply> replies = queries.probe();
         List<Status.Part> parts = new ArrayList<>();
-        JobQueries.JOBS.forEach(job -> parts.add(judge(job, answers.containsKey(job), lagOf(job))));
-        parts.addAll(LogHealth.judge(servers.configuration(), answers.get(ReportingJob.ANALYZER)));
+        for (ReportingJob job : JobQueries.JOBS) {
+            JobQueries.JobReply reply = replies.get(job);
+            Status.Part part = judge(job, reply != null, lagOf(job));
+            parts.add(job == ReportingJob.PLANNER && reply != null ? withMode(part, reply) : part);
+        }
+        JobQueries.JobReply analyzer = replies.get(ReportingJob.ANALYZER);
+        parts.addAll(LogHealth.judge(servers.configuration(), analyzer == null ? null : analyzer.report()));
         return parts;
+    }
+
+    /** The mode comes from the planner's own reply, since the file may have changed after its start. */
+    private static Status.Part withMode(Status.Part planner, JobQueries.JobReply reply) {
+        Optional<String> mode = reply.options().flatMap(options -> options.valueOf("planner.mode"));
+        String text = mode.map(name -> "its mode is " + name + (name.equals("advise") ? ", so it moves nothing" : ""))
+                .orElse("its mode is not known, since its release does not report it");
+        return new Status.Part(
+                planner.kind(),
+                planner.name(),
+                planner.health(),
+                planner.text() + "; " + text,
+                planner.lagSeconds(),
+                null,
+                mode.orElse(null));
     }
 
     public Status.Part judge(ReportingJob job, boolean answers, Optional<Lag> lag) {

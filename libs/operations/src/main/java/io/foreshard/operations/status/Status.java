@@ -41,6 +41,7 @@ public record Status(
      * @param text what was found, and what to do if it is not well
      * @param lagSeconds how far a job is behind the clock; absent for other parts, and if it is not known
      * @param accessLog the figures of an access log; absent for other parts, and if they are not known
+     * @param mode {@code act} or {@code advise}, as the running planner reports it; absent for other parts, and if it is not known
      */
     public record Part(
             Kind kind,
@@ -48,7 +49,18 @@ public record Status(
             Health health,
             String text,
             @Nullable Long lagSeconds,
-            @Nullable AccessLog accessLog) {
+            @Nullable AccessLog accessLog,
+            @Nullable String mode) {
+
+        public Part(
+                Kind kind,
+                String name,
+                Health health,
+                String text,
+                @Nullable Long lagSeconds,
+                @Nullable AccessLog accessLog) {
+            this(kind, name, health, text, lagSeconds, accessLog, null);
+        }
 
         public Part(Kind kind, String name, Health health, String text) {
             this(kind, name, health, text, null, null);

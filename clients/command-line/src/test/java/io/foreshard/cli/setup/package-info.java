@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.setup;
+
+import org.jspecify.annotations.NullMarked;
