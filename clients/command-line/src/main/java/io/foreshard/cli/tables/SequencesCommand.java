@@ -24,7 +24,7 @@ final class SequencesCommand extends OwnerCommand {
     @Option(
             names = "--ranges",
             description =
-                    "Gives each partition a range and keeps the increment; also changes sequences that may give blocks of ids and differ only in their remainders")
+                    "Gives each partition a range and keeps the increment; also changes sequences of which tables check only doubts that they are separate")
     private boolean ranges;
 
     @Option(names = "--dry-run", description = "Changes nothing: prints the SQL for each partition")

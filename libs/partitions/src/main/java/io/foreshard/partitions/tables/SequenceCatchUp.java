@@ -2,6 +2,7 @@ package io.foreshard.partitions.tables;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.tables.Sequence.IdColumn;
+import io.foreshard.partitions.tables.SequenceRelation.Parting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,6 +65,7 @@ public final class SequenceCatchUp {
     private static SequenceRoom room(SequenceFamily family, Sequence one, long headroom) {
         long end = family.end(one);
         long boundary = family.relationsOf(one)
+                .filter(pair -> !pair.presumesRemainders() || family.givesBlocks())
                 .flatMapToLong(pair -> pair.boundary().stream())
                 .reduce(end, Math::min);
         SequenceRoom apart = SequenceRoom.above(highest(family, one, boundary), headroom, boundary);
@@ -83,8 +85,11 @@ public final class SequenceCatchUp {
     }
 
     private static Safety safety(SequenceFamily family, Sequence one) {
-        if (!family.hasOwnRange(one)) {
-            return family.overlaps() ? Safety.OVERLAPPING : Safety.ADVANCED;
+        if (!family.hasOwnRange(one) && family.overlaps()) {
+            return Safety.OVERLAPPING;
+        }
+        if (!family.hasOwnRange(one) && !family.has(Parting.UNPROVEN_RANGES)) {
+            return Safety.ADVANCED;
         }
         boolean wasSearched = family.members().stream()
                 .allMatch(member -> member.columns().stream()

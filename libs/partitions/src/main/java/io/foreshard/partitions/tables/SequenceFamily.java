@@ -41,6 +41,9 @@ record SequenceFamily(
     /** An id that is further ahead of a sequence was probably chosen by hand. */
     private static final long MAX_LAG = 1_000_000;
 
+    /** JPA takes blocks of this size by default, for primary keys that have no default. */
+    private static final long JPA_STEP = 50;
+
     /** Reads all sequences of the group, in the order of their names. */
     static List<SequenceFamily> read(Map<PartitionId, TableGroupInstallation> partitions) {
         Map<PartitionId, Map<String, Sequence>> all = new LinkedHashMap<>();
@@ -101,7 +104,18 @@ record SequenceFamily(
 
     /** Whether two partitions can give out the same id. */
     boolean overlaps() {
-        return has(Parting.OVERLAP) || (has(Parting.DOUBTFUL) && givesBlocks());
+        return repeatsNumbers() || (has(Parting.DOUBTFUL) && givesBlocks());
+    }
+
+    /** Whether two partitions count through the same numbers. Where the positions leave that open, the rows decide. */
+    boolean repeatsNumbers() {
+        return has(Parting.OVERLAP)
+                || relations.stream().anyMatch(pair -> pair.verdict() == Parting.UNPROVEN_RANGES && lags(pair.here()));
+    }
+
+    /** Whether ranges or remainders part all partitions beyond doubt. */
+    boolean isSeparate() {
+        return relations.stream().allMatch(pair -> pair.hasRanges() || pair.verdict() == Parting.REMAINDERS);
     }
 
     boolean mayGiveBlocks() {
@@ -110,8 +124,10 @@ record SequenceFamily(
 
     /** Whether the step or the rows show that the application takes a block of ids for each number. */
     boolean givesBlocks() {
-        return relations.stream().anyMatch(relation -> relation.blockUse() == BlockUse.LIKELY)
-                || (mayGiveBlocks() && members.stream().anyMatch(this::hasIdsBetweenSteps));
+        // The step proves nothing if a partition joins others that already have remainders.
+        boolean stepShowsBlocks = relations.stream().anyMatch(relation -> relation.blockUse() == BlockUse.LIKELY)
+                && relations.stream().noneMatch(SequenceRelation::presumesRemainders);
+        return stepShowsBlocks || (mayGiveBlocks() && members.stream().anyMatch(this::hasIdsBetweenSteps));
     }
 
     /** Looks for recent ids with a remainder that no partition has. */
@@ -125,7 +141,7 @@ record SequenceFamily(
                                 one,
                                 saturatedSubtract(one.last(), reach),
                                 saturatedAdd(one.last(), reach),
-                                column -> !column.isGuess())
+                                column -> !column.isGuess() || one.step() == JPA_STEP)
                         .anyMatch(id -> !remainders.contains(Math.floorMod(id, one.step())));
     }
 

@@ -76,6 +76,7 @@ final class SequenceQueries {
                 Parting.valueOf(row.getString("verdict")),
                 BlockUse.valueOf(row.getString("block_use")),
                 row.getBoolean("is_copy"),
+                row.getBoolean("follows"),
                 row.getObject("boundary") == null
                         ? OptionalLong.empty()
                         : OptionalLong.of(here.signed(row.getLong("boundary"))));

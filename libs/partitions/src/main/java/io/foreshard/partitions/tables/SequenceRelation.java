@@ -8,12 +8,19 @@ import java.util.OptionalLong;
  * @param boundary negated if the sequence here descends
  */
 record SequenceRelation(
-        Sequence here, Sequence there, Parting verdict, BlockUse blockUse, boolean isCopy, OptionalLong boundary) {
+        Sequence here,
+        Sequence there,
+        Parting verdict,
+        BlockUse blockUse,
+        boolean isCopy,
+        boolean follows,
+        OptionalLong boundary) {
 
     enum Parting {
         RANGES,
         REMAINDERS,
         DOUBTFUL,
+        UNPROVEN_RANGES,
         OVERLAP
     }
 
@@ -28,6 +35,11 @@ record SequenceRelation(
 
     boolean hasRanges() {
         return verdict == Parting.RANGES;
+    }
+
+    /** Whether the remainders are taken to part the two, unless rows show blocks of ids. */
+    boolean presumesRemainders() {
+        return verdict == Parting.DOUBTFUL && blockUse == BlockUse.POSSIBLE && follows;
     }
 
     /** Whether {@code MINVALUE} and {@code MAXVALUE} enforce the ranges. */

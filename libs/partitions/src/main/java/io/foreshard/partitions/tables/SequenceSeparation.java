@@ -41,17 +41,15 @@ public record SequenceSeparation(
                 .toList();
     }
 
-    /** Plans ranges for each sequence that can give an id twice, or could if the application took blocks of ids from it. */
+    /** Plans ranges for each sequence that is not separate beyond doubt. */
     public static List<SequenceSeparation> planRanges(Map<PartitionId, TableGroupInstallation> partitions) {
         return SequenceFamily.read(partitions).stream()
-                .flatMap(family -> family.has(Parting.OVERLAP) || family.has(Parting.DOUBTFUL)
-                        ? RangePlan.of(family).stream()
-                        : catchUps(family))
+                .flatMap(family -> family.isSeparate() ? catchUps(family) : RangePlan.of(family).stream())
                 .toList();
     }
 
     private static Stream<SequenceSeparation> changes(SequenceFamily family, OptionalInt step) {
-        if (step.isPresent() ? !family.has(Parting.OVERLAP) : !family.overlaps()) {
+        if (step.isPresent() ? !family.repeatsNumbers() : !family.overlaps()) {
             return catchUps(family);
         }
         return step.isEmpty() && needsRanges(family)

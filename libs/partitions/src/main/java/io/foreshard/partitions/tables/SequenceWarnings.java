@@ -18,7 +18,7 @@ public final class SequenceWarnings {
 
     private static final List<Trouble> TROUBLES = List.of(
             new Trouble(
-                    family -> family.has(Parting.OVERLAP),
+                    SequenceFamily::repeatsNumbers,
                     "gives the same numbers in several partitions, so moves are refused, or inserts fail after one",
                     "run foreshard tables sequences"),
             new Trouble(
@@ -26,6 +26,10 @@ public final class SequenceWarnings {
                     "differs between partitions only in its remainder, so ids overlap if the application takes a block of ids for each number",
                     "if it does, as Hibernate does, run foreshard tables sequences with --ranges; otherwise: COMMENT ON SEQUENCE … IS '"
                             + SequenceRelation.NO_BLOCKS + "';"),
+            new Trouble(
+                    family -> family.has(Parting.UNPROVEN_RANGES) && !family.repeatsNumbers(),
+                    "stands outside the range that its start declares in some partition, so it may have given another partition's numbers",
+                    "if you have set it there, declare that with ALTER SEQUENCE … START WITH; otherwise run foreshard tables sequences with --ranges"),
             new Trouble(
                     family -> !family.lagging().isEmpty(),
                     "stands before ids of its range that rows already have",
@@ -52,9 +56,7 @@ public final class SequenceWarnings {
     /** Returns the names of the sequences that are not known to give each id only once. */
     public static List<String> unseparated(Map<PartitionId, TableGroupInstallation> partitions) {
         return SequenceFamily.read(partitions).stream()
-                .filter(family -> family.has(Parting.OVERLAP)
-                        || family.has(Parting.DOUBTFUL)
-                        || !family.lagging().isEmpty())
+                .filter(family -> !family.isSeparate() || !family.lagging().isEmpty())
                 .map(SequenceFamily::name)
                 .toList();
     }

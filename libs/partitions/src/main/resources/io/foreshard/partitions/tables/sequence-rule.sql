@@ -3,6 +3,7 @@
 --
 -- verdict     RANGES: each counts in numbers of its own. REMAINDERS: they count through the same numbers and never meet.
 --             DOUBTFUL: the remainders differ, which does not help if the application takes a block of ids for each number. OVERLAP: nothing parts them.
+--             UNPROVEN_RANGES: the starts declare ranges, and one stands outside its own but away from the other. It may have been set there on purpose.
 -- block_use   whether the application takes such blocks: UNLIKELY, POSSIBLE or LIKELY. 16 is Foreshard's own step, and 50 is the default of JPA.
 -- is_copy     whether the sequence here stands unused where the other one began, as it does after a dump of the schema.
 -- follows     whether a move advances the sequence here to the position there.
@@ -19,8 +20,13 @@ WITH side AS (
 ), pair AS (
     SELECT a.name, (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
         (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
-        CASE WHEN concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) THEN 'UNLIKELY'
-            WHEN 50 IN (a.increment, b.increment) THEN 'LIKELY' ELSE 'POSSIBLE' END AS block_use,
+        concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) AS gives_single_ids,
+        50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free,
+        -- Releases up to 0.4 left no comment. They set a sequence above 10,000 and gave out the lowest remainders. Users choose neighbouring starts.
+        a.increment = b.increment AND (least(a.last, b.last) > 1e4 AND greatest(a.last % a.increment, b.last % b.increment) < 16
+            OR abs(a.start - b.start) BETWEEN 1 AND abs(a.increment) - 1) AS looks_separated,
+        abs(a.start - b.start) >= 1e8 AS declares_ranges, abs(b.next - a.next) < 1e6 AS is_near,
+        a.origin <> a.start AND a.next BETWEEN b.low AND b.high OR b.origin <> b.start AND b.next BETWEEN a.low AND a.high AS lacks_restart,
         NOT a.used AND a.last = b.origin AND a.last <> b.last AS is_copy, NOT b.used AND b.last = a.origin AND a.last <> b.last AS is_copied,
         NOT a.is_unique AND NOT a.is_free AS may_repeat,
         (b.next - a.next) * a.increment > 0 AS is_behind, abs(b.next - a.next) >= 5e7 AS is_far, a.increment * b.increment > 0 AS is_parallel,
@@ -28,9 +34,21 @@ WITH side AS (
         CASE WHEN a.increment > 0 THEN greatest(a.next, b.low - abs(b.increment)) ELSE least(a.next, b.high + abs(b.increment)) END AS edge,
         div(a.next + b.next, 2) AS halfway
     FROM side a JOIN side b ON a.name = b.name AND a.side = 'here' AND b.side = 'there'
+), usage AS (
+    -- Remainders in steps of 50 can be deliberate. They are taken for chance only if the application calls the sequence itself and nothing points to a separation.
+    SELECT *, CASE WHEN gives_single_ids THEN 'UNLIKELY'
+        WHEN has_jpa_step AND (NOT has_remainders OR is_free AND (is_far OR NOT looks_separated)) THEN 'LIKELY' ELSE 'POSSIBLE' END AS block_use
+    FROM pair
+), judged AS (
+    SELECT *, CASE WHEN has_ranges THEN 'RANGES'
+            WHEN has_remainders AND gives_single_ids AND NOT is_copy AND NOT is_copied THEN 'REMAINDERS'
+            WHEN declares_ranges AND NOT is_near AND NOT lacks_restart THEN 'UNPROVEN_RANGES'
+            WHEN NOT has_remainders OR is_copy OR is_copied THEN 'OVERLAP' ELSE 'DOUBTFUL' END AS verdict,
+        has_remainders AND (gives_single_ids OR block_use = 'POSSIBLE' AND (NOT is_far OR looks_separated AND NOT is_free)) AS interleaves
+    FROM usage
 )
-SELECT name, CASE WHEN has_ranges THEN 'RANGES' WHEN NOT has_remainders OR is_copy OR is_copied THEN 'OVERLAP'
-        WHEN block_use = 'UNLIKELY' THEN 'REMAINDERS' ELSE 'DOUBTFUL' END AS verdict,
-    block_use, is_copy, NOT has_ranges AND is_parallel AND (interleaves AND NOT is_copy OR may_repeat) AS follows,
-    CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN interleaves OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
-FROM pair, LATERAL (SELECT has_remainders AND (block_use = 'UNLIKELY' OR block_use = 'POSSIBLE' AND NOT is_far)) i (interleaves)
+SELECT name, verdict, block_use, is_copy,
+    verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel AND (interleaves AND NOT is_copy OR may_repeat) AS follows,
+    CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN verdict = 'UNPROVEN_RANGES' THEN halfway
+        WHEN interleaves AND verdict <> 'DOUBTFUL' OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
+FROM judged

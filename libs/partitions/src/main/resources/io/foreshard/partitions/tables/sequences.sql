@@ -25,7 +25,7 @@ END
 $$;
 
 -- Refuses if a sequence here can give the same numbers as it does at the source, and one of them is in use. p_source is the result of sequences() there.
--- Only a strict group is refused for a doubt, because earlier releases have separated sequences in steps of any size.
+-- Only a strict group is refused for a doubt, because such sequences may be safe, and earlier releases have moved their customers.
 CREATE OR REPLACE FUNCTION foreshard_tables.require_separate_sequences(p_group text, p_source jsonb) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_here jsonb;
@@ -36,11 +36,12 @@ BEGIN
     v_here := foreshard_tables.sequences(p_group);
     PERFORM foreshard_tables.refuse(min(format(CASE r.verdict
         WHEN 'OVERLAP' THEN 'sequence %s gives the same numbers in both partitions, so inserts would fail after the move; run foreshard tables sequences %s%s'
+        WHEN 'UNPROVEN_RANGES' THEN 'sequence %s stands outside the range that its start declares; foreshard tables check %s shows what to do%s'
         ELSE 'sequence %s may give blocks of ids that overlap between the partitions; foreshard tables check %s shows what to do%s' END,
         r.name, p_group, CASE WHEN v_here -> r.name -> 'is_free' = 'true' THEN '; list it under stay: if the group does not use it' END)))
     FROM foreshard_tables.sequence_rule(jsonb_build_object('here', v_here, 'there', p_source)) r
     WHERE v_here -> r.name -> 'is_unique' = 'true' AND 'true' IN (v_here -> r.name -> 'used', p_source -> r.name -> 'used')
-        AND (r.verdict = 'OVERLAP' OR r.verdict = 'DOUBTFUL'
+        AND (r.verdict = 'OVERLAP' OR r.verdict IN ('DOUBTFUL', 'UNPROVEN_RANGES')
             AND EXISTS (SELECT FROM foreshard_tables.group_options WHERE table_group = p_group AND options @> '{"is_strict": true}'));
 END
 $$;

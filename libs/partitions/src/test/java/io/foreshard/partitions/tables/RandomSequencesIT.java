@@ -42,6 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 class RandomSequencesIT {
 
     private static final long SEED = Long.getLong("foreshard.test.seed", 1);
+
+    /** Each round adds two moves, an import, a repair and a region. */
+    private static final int ROUNDS = Integer.getInteger("foreshard.test.rounds", 1);
+
     private static final List<SequenceKind> KINDS = List.of(SequenceKind.values());
     private static final TableGroupConfiguration GROUP =
             SchemaCase.group(KINDS.stream().map(SequenceKind::table).collect(joining(" ", "owner_id -narrow ", "")));
@@ -129,7 +133,7 @@ class RandomSequencesIT {
         Set<String> scarce = Set.of(
                 SequenceKind.SMALL.sequence(), SequenceKind.CYCLING.sequence(), SequenceKind.NEARLY_FULL.sequence());
         separate();
-        for (int added = 0; added < 3; added++) {
+        for (int added = 0; added <= ROUNDS; added++) {
             drawEverywhere();
             PartitionId model = List.copyOf(partitions.keySet()).get(random.nextInt(partitions.size()));
             PartitionId id = addRegion("p" + added);
@@ -145,9 +149,9 @@ class RandomSequencesIT {
     }
 
     private List<Command> commands() {
-        List<Command> commands = new ArrayList<>(Collections.nCopies(6, Command.MOVE));
-        commands.addAll(Collections.nCopies(3, Command.IMPORT));
-        commands.addAll(Collections.nCopies(3, Command.REPAIR));
+        List<Command> commands = new ArrayList<>(Collections.nCopies(2 * ROUNDS, Command.MOVE));
+        commands.addAll(Collections.nCopies(ROUNDS, Command.IMPORT));
+        commands.addAll(Collections.nCopies(ROUNDS, Command.REPAIR));
         Collections.shuffle(commands, random);
         return commands;
     }

@@ -169,3 +169,57 @@ INSERT INTO notes (owner_id, place) VALUES (1, 4); SELECT setval('notes_id_seq',
 --! expect a 123456
 INSERT INTO notes (owner_id, place) VALUES (1, 6); SELECT string_agg(place::text, '' ORDER BY id DESC) FROM notes;
 --! warnings
+
+--! case sequences that release 0.4 has separated in steps of 50 keep their remainders and follow the source
+--! group owner_id notes
+--! both
+CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL); ALTER SEQUENCE notes_id_seq INCREMENT BY 50; CREATE SEQUENCE tickets INCREMENT 50;
+--! a
+SELECT setval('notes_id_seq', 60000000), setval('tickets', 90000); INSERT INTO notes (owner_id) VALUES (1);
+--! b
+SELECT setval('notes_id_seq', 10051), setval('tickets', 10051);
+--! install
+--! sequences
+--! move b
+--! expect b (60000051,90001)
+INSERT INTO notes (owner_id) VALUES (1) RETURNING (id, nextval('tickets'));
+--! b
+SELECT setval('notes_id_seq', 10051);
+--! catchUp
+--! expect b 60000101
+SELECT nextval('notes_id_seq');
+
+--! case a sequence that was restarted beyond the other range stays there, and stops only a strict group
+--! group owner_id notes
+--! both
+CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL);
+--! b
+ALTER SEQUENCE notes_id_seq START 1000000000 RESTART;
+--! a
+ALTER SEQUENCE notes_id_seq RESTART 2000000000; INSERT INTO notes (owner_id) VALUES (1);
+--! install
+--! move b
+--! sequences
+--! catchUp
+--! expect b 1000000001
+SELECT nextval('notes_id_seq');
+--! warnings: stands outside the range that its start declares
+--! group owner_id notes =strict
+--! install
+--! move a: stands outside the range that its start declares
+--! a
+ALTER SEQUENCE notes_id_seq START WITH 2000000000;
+--! move a
+
+--! case rows show that a sequence has counted through the other range
+--! group owner_id notes
+--! both
+CREATE TABLE notes (id bigserial PRIMARY KEY, owner_id int NOT NULL);
+--! b
+ALTER SEQUENCE notes_id_seq START 1000000000 RESTART;
+--! a
+INSERT INTO notes VALUES (1000000001, 1), (setval('notes_id_seq', 1005000000), 1);
+--! warnings: gives the same numbers
+--! sequences
+--! expect b t
+SELECT nextval('notes_id_seq') > 1005000000;
