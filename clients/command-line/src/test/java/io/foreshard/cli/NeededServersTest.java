@@ -20,7 +20,6 @@ class NeededServersTest {
         Path file = Files.writeString(
                 folder.resolve("foreshard.yaml"), "regions: [eu]\nkafka: {bootstrapServers: [kafka.invalid:9092]}\n");
         for (String command : List.of(
-                "check",
                 "status",
                 "explain anna",
                 "history",

@@ -24,7 +24,7 @@ public final class TrackedItem {
 
     private static final int VERSION = 4;
 
-    /** Of release 0.4. It is still written for items whose home the shard map names. */
+    /** Of release 0.4, and of all items whose home the shard map names. */
     private static final int WITHOUT_FIRST_USE = 3;
 
     /** Of the releases 0.2 and 0.3. */

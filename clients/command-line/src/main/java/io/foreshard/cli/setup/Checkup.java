@@ -66,11 +66,6 @@ public abstract class Checkup extends DeploymentCommand {
         Init() {
             super(true);
         }
-
-        @Override
-        protected NeededServers neededServers() {
-            return NeededServers.KAFKA;
-        }
     }
 
     @Command(
@@ -81,6 +76,11 @@ public abstract class Checkup extends DeploymentCommand {
         Check() {
             super(false);
         }
+    }
+
+    @Override
+    protected NeededServers neededServers() {
+        return NeededServers.KAFKA;
     }
 
     /** The exit code: 1 if anything has failed or gave no answer. */

@@ -10,7 +10,7 @@ import java.util.Set;
 final class AnalyzerAlone {
 
     static final String REFUSAL =
-            "This file names no server but Kafka. That is enough for the analyzer job and for foreshard init, scores and tail;"
+            "This file names no server but Kafka. That is enough for the analyzer job and for foreshard init, check, scores and tail;"
                     + " everything else needs etcd and partitions (see docs/guides/analyzer-alone.md).";
 
     /** A file with one of these sections is meant for a whole deployment, and has merely forgotten what it lacks. */

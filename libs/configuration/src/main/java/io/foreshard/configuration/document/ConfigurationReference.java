@@ -16,7 +16,7 @@ public final class ConfigurationReference {
 
             Every process reads one file, `foreshard.yaml`; `docs/foreshard.example.yaml` is a complete example. The file is
             checked at start, and all problems are reported together. In the tables, `*` stands for a name: of a region, or one
-            that you choose, such as that of a partition.
+            that you choose, such as that of a partition. [The analyzer alone](guides/analyzer-alone.md) needs only `regions` and `kafka`.
 
             An environment variable overrides an option. Its name is `FORESHARD_` and the path in capitals, with underscores for
             dots, dashes and word boundaries: `FORESHARD_ANALYZER_WINDOW=30m` overrides `analyzer.window`, and
