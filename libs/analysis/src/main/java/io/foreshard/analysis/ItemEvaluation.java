@@ -214,7 +214,8 @@ public final class ItemEvaluation {
             return;
         }
         facts.anomalies().forEach(anomaly -> report(item, anomaly, causeOf(item.state(), anomaly)));
-        if (!knows(item.home())) {
+if (!item.results().wantsScores()) { return; }
+if (!knows(item.home())) {
             item.results().omitted(Omission.UNKNOWN_HOME);
             return;
         }
@@ -235,9 +236,6 @@ public final class ItemEvaluation {
     }
 
     private void score(ItemContext item, Outlook outlook, ScoreTrigger trigger, String cause, long windowEnd) {
-        if (!item.results().wantsScores()) {
-            return;
-        }
         Assessment assessment = analyzer.assess(item.state(), outlook, topology, trigger);
         item.results().score(AnalyzerRecords.score(item.id(), assessment, cause));
         item.tracked().published = LastScore.of(assessment, windowEnd);
@@ -291,7 +289,7 @@ public final class ItemEvaluation {
         }
         long time = windowEndMillis + latenessMillis;
         Outlook outlook = outlook(item, time);
-        if (!anomalies.isEmpty() || isNews(item, outlook, windowEndMillis)) {
+        if (item.results().wantsScores() && (!anomalies.isEmpty() || isNews(item, outlook, windowEndMillis))) {
             ScoreTrigger trigger = anomalies.isEmpty() ? ScoreTrigger.SCHEDULED : ScoreTrigger.ANOMALY;
             score(item, outlook, trigger, AnalyzerRecords.windowCause(windowEndMillis), windowEndMillis);
         }

@@ -24,7 +24,7 @@ public interface ItemResults {
 
     void score(MobilityScore score);
 
-    /** Returns false if nobody reads the scores, which are then not computed. That changes no other result. */
+    /** Returns false if nobody reads the scores of accesses and windows, which are then not computed. That changes no other result. */
     default boolean wantsScores() {
         return true;
     }
