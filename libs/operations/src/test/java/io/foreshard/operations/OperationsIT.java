@@ -44,6 +44,7 @@ import io.foreshard.schemas.ReportingJob;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.TopicCreation;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.RedisOptions;
@@ -56,7 +57,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -118,7 +118,7 @@ class OperationsIT {
         servers.store(Samples.EU).initialize(new ShardMap(servers.etcd()).initializeRule(List.of(Samples.EU)));
         operations = resources.add(Operations.open(configuration, EU, Duration.ofSeconds(1)));
         producer = resources.add(new KafkaProducer<>(
-                new HashMap<String, Object>(configuration.kafka().clientProperties(EU)),
+                ProducerSettings.reliable(configuration.kafka().clientProperties(EU)),
                 new ByteArraySerializer(),
                 new ByteArraySerializer()));
         for (int minutes = MOVES; minutes > 0; minutes--) {
