@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.analysis.AnalyzerRecords;
 import io.foreshard.core.Home;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
@@ -33,16 +34,7 @@ final class Observations {
         if (score.getWindowMillis() <= 0) {
             throw new IllegalArgumentException("windowMillis " + score.getWindowMillis() + ": expected above 0");
         }
-        List<RegionForecast> forecasts = score.getForecasts().stream()
-                .map(forecast -> new RegionForecast(
-                        new Region(forecast.getRegion()),
-                        forecast.getMean(),
-                        forecast.getLower(),
-                        forecast.getUpper(),
-                        forecast.getModel(),
-                        forecast.getWindowMeans(),
-                        forecast.getAccessWeight()))
-                .toList();
+        List<RegionForecast> forecasts = AnalyzerRecords.forecastsOf(score);
         forecasts.forEach(Observations::requireUsable);
         return new ScoreObservation(
                 Instant.ofEpochMilli(score.getWindowEnd()),

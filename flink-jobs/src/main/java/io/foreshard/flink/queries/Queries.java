@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import org.apache.flink.api.common.functions.FlatMapFunction;
-import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -69,13 +68,7 @@ public final class Queries {
                 StartOptions.of(ReportingJob.PLANNER, wiring.configuration()).encode();
         RecordSink.Packing<CustomerReport, CustomerReport> withOptions = report -> Outgoing.of(report)
                 .withHeader(StartOptions.HEADER, report.getJob() == ReportingJob.ANALYZER ? ofAnalyzer : ofPlanner);
-        JobWiring withoutTransactions = new JobWiring(
-                wiring.environment(),
-                wiring.configuration(),
-                "reports",
-                DeliveryGuarantee.AT_LEAST_ONCE,
-                wiring.secrets());
-        withoutTransactions.write(
+        wiring.writeAtOnce(
                 reports, new RecordSink<>(CustomerReport.class, Topic.CUSTOMER_REPORTS, byQuery), withOptions);
     }
 

@@ -160,8 +160,9 @@ public final class JobWiring {
     }
 
     /** Sends records to a topic without a transaction, whatever the job's delivery is. They may be repeated after a failure. */
-    public <T extends SpecificRecord> void writeAtOnce(DataStream<T> records, RecordSink<T> sink) {
-        write(records, sink, Outgoing::of, DeliveryGuarantee.AT_LEAST_ONCE);
+    public <T extends SpecificRecord> void writeAtOnce(
+            DataStream<T> records, RecordSink<T> sink, RecordSink.Packing<T, T> packing) {
+        write(records, sink, packing, DeliveryGuarantee.AT_LEAST_ONCE);
     }
 
     private <E, T extends SpecificRecord> void write(

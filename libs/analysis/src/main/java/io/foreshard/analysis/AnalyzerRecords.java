@@ -4,7 +4,6 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Anomaly;
-import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.mobility.Assessment;
 import io.foreshard.core.mobility.ItemState;
@@ -120,20 +119,17 @@ public final class AnalyzerRecords {
     }
 
     /** Reads the forecasts of a score back. */
-    public static ExpectedDemand expectedDemand(MobilityScore score) {
-        return ExpectedDemand.of(
-                score.getWindowEnd(),
-                score.getWindowMillis(),
-                score.getForecasts().stream()
-                        .map(forecast -> new io.foreshard.core.forecast.RegionForecast(
-                                new Region(forecast.getRegion()),
-                                forecast.getMean(),
-                                forecast.getLower(),
-                                forecast.getUpper(),
-                                forecast.getModel(),
-                                forecast.getWindowMeans(),
-                                forecast.getAccessWeight()))
-                        .toList());
+    public static List<io.foreshard.core.forecast.RegionForecast> forecastsOf(MobilityScore score) {
+        return score.getForecasts().stream()
+                .map(forecast -> new io.foreshard.core.forecast.RegionForecast(
+                        new Region(forecast.getRegion()),
+                        forecast.getMean(),
+                        forecast.getLower(),
+                        forecast.getUpper(),
+                        forecast.getModel(),
+                        forecast.getWindowMeans(),
+                        forecast.getAccessWeight()))
+                .toList();
     }
 
     private static List<RegionForecast> forecasts(Assessment assessment) {

@@ -214,8 +214,10 @@ public final class ItemEvaluation {
             return;
         }
         facts.anomalies().forEach(anomaly -> report(item, anomaly, causeOf(item.state(), anomaly)));
-if (!item.results().wantsScores()) { return; }
-if (!knows(item.home())) {
+        if (!item.results().wantsScores()) {
+            return;
+        }
+        if (!knows(item.home())) {
             item.results().omitted(Omission.UNKNOWN_HOME);
             return;
         }

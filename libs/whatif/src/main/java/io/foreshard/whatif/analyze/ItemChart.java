@@ -50,7 +50,8 @@ record ItemChart(ScoreRow score, long startMillis, List<RegionCurve> regions, Li
 
     /** A score has only the interval of the whole horizon. Those of its windows are derived from it as the planner derives them. */
     private static RegionCurve curve(MobilityScore score, ForecastRow forecast, int[] counts) {
-        ExpectedDemand demand = AnalyzerRecords.expectedDemand(score);
+        ExpectedDemand demand =
+                ExpectedDemand.of(score.getWindowEnd(), score.getWindowMillis(), AnalyzerRecords.forecastsOf(score));
         List<Double> lower = new ArrayList<>();
         List<Double> upper = new ArrayList<>();
         for (int window = 0; window < forecast.perWindow().size(); window++) {
