@@ -14,7 +14,7 @@ import java.util.Set;
  * Lets all partitions count in the same steps, each with another remainder. The remainders that are left over are room for further partitions, which
  * then join without a change to the others.
  *
- * @param notesNoBlocks whether the sequence gets the comment that tells this step from the size of a block
+ * @param notesNoBlocks whether the sequence gets the comment that distinguishes this step from the size of a block
  */
 record RemainderPlan(SequenceFamily family, long step, long floor, boolean notesNoBlocks) {
 
