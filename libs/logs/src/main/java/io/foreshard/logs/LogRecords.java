@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,8 @@ public final class LogRecords {
 
     /** Each record of a batch repeats the fields of its wrapper, so those that are held together have a limit. */
     private static final int MAX_FIELDS_PER_BATCH = 500_000;
+
+    private static final Pattern NANOSECONDS = Pattern.compile("\\d{19}");
 
     /** Takes each record, or the reason why a text is none. */
     @FunctionalInterface
@@ -153,6 +156,9 @@ public final class LogRecords {
     }
 
     private boolean readValue(String prefix, JsonNode value, Map<String, String> shared, Sink out) {
+        if (isStampedLine(value)) {
+            return readValue(prefix, value.get(1), shared, out);
+        }
         if (value.isArray()) {
             return value.valueStream().allMatch(element -> readValue(prefix, element, shared, out));
         }
@@ -164,6 +170,13 @@ public final class LogRecords {
                 .orElseGet(() -> out.offer(Decoded.rejected(
                         RejectionReason.MALFORMED_JSON,
                         "an array of records holds " + LogText.quoted(value.toString()) + "; expected an object")));
+    }
+
+    /** Loki exports each line as a pair of texts, whose first is a time in nanoseconds. Such a pair is one record. */
+    private static boolean isStampedLine(JsonNode value) {
+        return value.size() == 2
+                && value.path(1).isTextual()
+                && NANOSECONDS.matcher(value.path(0).asText()).matches();
     }
 
     private boolean pass(JsonFields flat, Sink out) {

@@ -130,6 +130,47 @@ class NestedLogsTest {
     }
 
     @Test
+    void theTimeInFrontOfALineFromLokiIsNoRejectedRecord() throws IOException {
+        assertRead(page(
+                "{'data':{'result':[{'stream':{'app':'shop'},'values':[ALL]}]}}",
+                rows("{FIELDS}").stream()
+                        .map(line -> "[\"1767225600000000000\"," + asText(line) + "]")
+                        .toList()));
+    }
+
+    @Test
+    void theFilesOfACloudTrailShareOneMappingAlthoughTheirFieldsDiffer() throws IOException {
+        String common = "'eventTime':'TIME','awsRegion':'WHERE','userName':'WHO'";
+        Files.writeString(
+                folder.resolve("1_CloudTrail_20260101T0800Z_x7Kq.json"),
+                page("{'Records':[ALL]}", rows("{" + common + ",'bucket':'b'}")));
+        Files.writeString(
+                folder.resolve("1_CloudTrail_20260101T0805Z_Bm2w.json"),
+                page(
+                        "{'Records':[ALL]}",
+                        rows("{" + common + ",'userId':'id-WHO'}").subList(0, 1)));
+
+        List<String> customers = new ArrayList<>();
+        try (LogFiles files = new LogFiles(ReadOptions.NONE, new SkippedRows())) {
+            files.read(
+                    LogFile.parse(folder.toString()).expand(),
+                    mappings::add,
+                    access -> customers.add(access.getCustomerId()));
+        }
+
+        assertEquals(List.of("c0", "c1", "c2", "c0", "c1", "c2", "c0"), customers);
+    }
+
+    @Test
+    void aWriteAmongUnknownMethodsIsFoundInsideABatch() throws IOException {
+        String log =
+                page("{'data':[ALL]}", rows("{FIELDS,'method':'PROPFIND'}")).replaceFirst("PROPFIND", "PUT");
+        assertRead(EXPECTED, log, AccessLogConfiguration.NONE);
+        assertEquals(LogField.named("data.method"), mappings.get(0).operationOrNull());
+        assertTrue(warnings.toString().contains("That concerns 5 of the records"), warnings::toString);
+    }
+
+    @Test
     void theHopsOfAnAccessInAnEnvelopeAreNoBatch() throws IOException {
         assertRead(
                 rows("{'ts':'TIME','tenant':'WHO','region':'WHERE','hops':[{'time':'THEN'},{'time':'THEN'}]}").stream()

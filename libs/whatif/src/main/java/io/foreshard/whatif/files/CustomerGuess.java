@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the field that holds the customer. A tenant comes before its users. Immutable. */
+/** Finds the field that holds the customer. A tenant comes before its users. For one thread. */
 record CustomerGuess(LogSample sample) {
 
     static final List<String> OWN_CUSTOMERS = List.of("customer_id", "customer");

@@ -75,8 +75,8 @@ public record LogFile(Path path, @Nullable Region region, boolean isNamed) {
         }
     }
 
-    /** Returns its name without what a rotation adds. */
+    /** Returns its name without what a rotation adds. AWS adds a time and random letters, as in {@code _20260101T0800Z_x7Kq}. */
     String stem() {
-        return String.valueOf(path.getFileName()).replaceAll("\\.gz$|[0-9._-]", "");
+        return String.valueOf(path.getFileName()).replaceAll("_[0-9]{8}T[0-9]{4}Z_.*|\\.gz$|[0-9._-]", "");
     }
 }

@@ -6,6 +6,7 @@ import io.foreshard.logs.JsonFields;
 import io.foreshard.logs.LogRecords;
 import io.foreshard.logs.LogText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,14 +16,23 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The first records of a log, in which fields are looked for by their names and values. Immutable. */
+/** The first records of a log, in which fields are looked for by their names and values. Not thread-safe. */
 final class LogSample {
+
+    private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}0-9]");
+    private static final Pattern BETWEEN_WORDS =
+            Pattern.compile("[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])");
 
     private final List<Map<String, String>> records;
     private final Set<String> names = new LinkedHashSet<>();
+
+    // An audit log has hundreds of names, and each is compared with hundreds of candidates, so their forms are kept.
+    private final Map<String, String> plainNames = new HashMap<>();
+    private final Map<String, List<String>> endingsOfNames = new HashMap<>();
 
     LogSample(List<Map<String, String>> records) {
         this.records = List.copyOf(records);
@@ -72,16 +82,25 @@ final class LogSample {
     /** Returns the fields that have one of these names, whatever their capitals and punctuation, in the order of the names. */
     Stream<LogField> named(List<String> candidates) {
         return candidates.stream()
-                .flatMap(candidate ->
-                        fields().filter(field -> plain(field.name()).equals(plain(candidate))));
+                .map(LogSample::plain)
+                .flatMap(candidate -> names.stream()
+                        .filter(name -> plainNames
+                                .computeIfAbsent(name, LogSample::plain)
+                                .equals(candidate)))
+                .map(LogField::named);
     }
 
     /** As {@link #named}, and after each name the fields that end in it: {@code X-Tenant} and {@code cloud.region} end in a name, {@code subtenant} does not. */
     Stream<LogField> endingIn(List<String> candidates) {
         return candidates.stream()
-                .flatMap(candidate -> Stream.concat(
-                        named(List.of(candidate)),
-                        fields().filter(field -> endings(field.name()).contains(plain(candidate)))));
+                .flatMap(candidate -> Stream.concat(named(List.of(candidate)), withEnding(plain(candidate))));
+    }
+
+    private Stream<LogField> withEnding(String ending) {
+        return names.stream()
+                .filter(name ->
+                        endingsOfNames.computeIfAbsent(name, LogSample::endings).contains(ending))
+                .map(LogField::named);
     }
 
     private static List<String> endings(String name) {
@@ -95,7 +114,7 @@ final class LogSample {
 
     /** Returns a name in lower case, without punctuation. */
     static String plain(String name) {
-        return name.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}0-9]", "");
+        return PUNCTUATION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
     }
 
     /** Returns the values of a field, from the records that have one. */
@@ -128,7 +147,7 @@ final class LogSample {
     }
 
     private static List<String> words(String name) {
-        return List.of(name.split("[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])"));
+        return List.of(BETWEEN_WORDS.split(name));
     }
 
     /** Returns the different values of a field, without NULL and the like. */

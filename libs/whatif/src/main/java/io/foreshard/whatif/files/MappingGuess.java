@@ -236,7 +236,8 @@ final class MappingGuess {
                             sample.named(List.of("operation"))
                                     .filter(field ->
                                             sample.values(field).stream().allMatch(isVerb)),
-                            near.endingIn(OPERATIONS).filter(field -> sample.mostly(field, isVerb)))
+                            near.endingIn(OPERATIONS).filter(field -> sample.mostly(field, isVerb)),
+                            nestedMethods(near).filter(field -> sample.count(field, isVerb) > 0))
                     .findFirst()
                     .ifPresent(field -> mapping = mapping.with("operation", field));
         }
@@ -244,6 +245,13 @@ final class MappingGuess {
         if (time != null && mapping.timeFormat().equals("auto") && TimeGuess.beginsAtZero(sample.values(time))) {
             mapping = mapping.with("timeFormat", "milliseconds");
         }
+    }
+
+    /** A field {@code method} is read even if most of its verbs are unknown, as WebDAV's are. These stand in for it in a batch or a text. */
+    private static Stream<LogField> nestedMethods(LogSample sample) {
+        return sample.names().contains("method")
+                ? Stream.empty()
+                : sample.fields().filter(field -> field.name().endsWith(".method"));
     }
 
     /** In a batch or a text, the item's name begins as those of the customer and the region do. */
