@@ -263,7 +263,7 @@ public final class AccessMapping {
     }
 
     /** The id of a customer has no colon, so a name with one is percent-encoded: {@code org:acme} becomes {@code org%3Aacme}. */
-    static String customerId(String name) {
+    public static String customerId(String name) {
         return name.indexOf(':') < 0 ? name : name.replace("%", "%25").replace(":", "%3A");
     }
 

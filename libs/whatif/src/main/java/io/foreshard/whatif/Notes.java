@@ -33,12 +33,16 @@ public final class Notes {
 
     private Notes() {}
 
+    public static String warning(String text) {
+        return WARNING + text;
+    }
+
     public static boolean isWarning(String note) {
         return note.startsWith(WARNING);
     }
 
     static List<String> ofGuesses(List<String> questions) {
-        return questions.stream().map(question -> WARNING + question).toList();
+        return questions.stream().map(Notes::warning).toList();
     }
 
     /** @param known the regions that an access or the configuration names */

@@ -154,6 +154,7 @@ final class AnalysisRun {
             notes.add(
                     "The chosen model needs a series of 72 windows, 10 of them with accesses. Simple models forecast the shorter ones.");
         }
+        StrayEnd.of(log).map(StrayEnd::warning).ifPresent(notes::add);
         notes.addAll(input.notes(log, home));
         return notes;
     }

@@ -58,13 +58,20 @@ final class ForecastCheck {
     void advanceTo(long millis, LogAnalyzer analyzer) {
         while (originMillis <= Math.min(millis, lastOriginMillis)) {
             analyzer.advanceTo(originMillis);
-            sample.forEach((item, observed) -> {
-                if (observed.firstMillis() <= originMillis - WEEK_MILLIS) {
-                    analyzer.outlook(item).ifPresent(outlook -> compare(item, outlook, observed));
-                }
-            });
+            // A date such as 9999-12-31 is millions of empty days away.
+            if (analyzer.remembersItems()) {
+                checkSample(analyzer);
+            }
             originMillis = nextWindowStart(originMillis + DAY_MILLIS);
         }
+    }
+
+    private void checkSample(LogAnalyzer analyzer) {
+        sample.forEach((item, observed) -> {
+            if (observed.firstMillis() <= originMillis - WEEK_MILLIS) {
+                analyzer.outlook(item).ifPresent(outlook -> compare(item, outlook, observed));
+            }
+        });
     }
 
     private long nextWindowStart(long millis) {

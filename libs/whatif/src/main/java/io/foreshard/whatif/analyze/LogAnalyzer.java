@@ -91,6 +91,11 @@ final class LogAnalyzer {
         setClock(millis);
     }
 
+    /** Each item has a timer until it is forgotten. */
+    boolean remembersItems() {
+        return !timers.isEmpty();
+    }
+
     /** Returns what is expected of an item now, without changing when its anomalies are found; empty if it is not known. */
     Optional<Outlook> outlook(ItemId id) {
         return items.find(id).map(item -> {

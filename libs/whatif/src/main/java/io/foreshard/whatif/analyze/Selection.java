@@ -1,5 +1,6 @@
 package io.foreshard.whatif.analyze;
 
+import io.foreshard.logs.AccessMapping;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.whatif.AccessLog;
 import java.util.List;
@@ -14,7 +15,8 @@ import java.util.Set;
 record Selection(Set<String> customers, int top) {
 
     /** @throws IllegalArgumentException if the log lacks one of the customers */
-    static Selection of(List<String> customers, int top, AccessLog log) {
+    static Selection of(List<String> names, int top, AccessLog log) {
+        List<String> customers = names.stream().map(AccessMapping::customerId).toList();
         for (String customer : customers) {
             if (log.accesses().stream()
                     .noneMatch(access -> access.item().customerId().equals(customer))) {
@@ -23,7 +25,7 @@ record Selection(Set<String> customers, int top) {
                                 + VisibleText.of(log.accesses().get(0).item().customerId()));
             }
         }
-        return new Selection(Set.copyOf(customers), top);
+        return new Selection(Set.copyOf(customers), Math.max(top, customers.size()));
     }
 
     boolean includes(String customerId) {

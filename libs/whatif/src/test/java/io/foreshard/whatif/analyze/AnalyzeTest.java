@@ -111,6 +111,39 @@ class AnalyzeTest {
     }
 
     @Test
+    void eachChosenCustomerIsFoundByItsNameInTheLogOrByItsId() throws IOException {
+        add("org:a", "eu-west", 0, 1);
+        add("org:b", "eu-west", 0, 1);
+
+        assertEquals(0, run(written(), "--show=org:a", "--show=org%3Ab", "--top=1"), printed::toString);
+
+        assertPrinted("(?m)^org%3Aa ");
+        assertPrinted("(?m)^org%3Ab ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2026-01-25T00:00:00Z", "9999-12-31T23:59:59Z"})
+    void aStrayTimeAtTheEndIsNamedInAWarning(String stray) throws IOException {
+        add("anna", "eu-west", -400 * 24, 1);
+        add("anna", "eu-west", 0, 30);
+        log.add(stray + ",bob,eu-west");
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("Warning: The log ends at 2026-01-05T00:29:00Z, except for 1 access at " + stray);
+    }
+
+    @Test
+    void theFirstAccessAfterAWeekendIsNoStray() throws IOException {
+        IntStream.range(0, 5).forEach(day -> add("anna", "eu-west", day * 24, 10));
+        add("anna", "eu-west", 7 * 24, 1);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertFalse(printed.toString().contains("Warning"), printed::toString);
+    }
+
+    @Test
     void anItemThatTheJobWouldHaveForgottenIsCountedInANote() throws IOException {
         add("anna", "eu-west", 0, 1);
         add("bob", "eu-west", 50 * 24, 1);
