@@ -1,10 +1,12 @@
 package io.foreshard.operations;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -37,6 +39,13 @@ public final class Answer<T> {
             onFailure.accept(OperationException.describe(e));
             return Optional.empty();
         }
+    }
+
+    /** Waits for at most this long, and returns whether the question has ended. It continues otherwise. */
+    public boolean endsWithin(Duration patience) {
+        return result.handle((answer, failure) -> true)
+                .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Waits for the answer, and throws what the question has thrown. */

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds out why {@code mobility-scores} is empty. It looks at the topics first, because a job that does not run takes longest to recognize. For one thread. */
 record ScoreSurvey(Servers servers) {
 
-    /** Any id will do, because the analyzer also answers for a customer that it does not know. */
-    private static final String PROBE = "foreshard-scores";
-
     private static final int MAX_DEAD_LETTERS_PER_PARTITION = 100;
 
     /** Returns the reason in sentences. A failure to find it is only reported, since the scores themselves have been read. */
@@ -68,7 +65,7 @@ record ScoreSurvey(Servers servers) {
 
     private String askAnalyzer() {
         JobQueries queries = new JobQueries(servers, Operations.DEFAULT_JOB_TIMEOUT);
-        return queries.askAnalyzer(PROBE)
+        return queries.probeAnalyzer()
                 .map(report -> new MissingScores(
                                 report, catchUpBound(), servers.configuration().timeScale())
                         .reason(this::latestRejection))

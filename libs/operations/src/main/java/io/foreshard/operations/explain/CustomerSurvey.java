@@ -88,7 +88,7 @@ public final class CustomerSurvey {
                 .filter(job -> !known.containsKey(job))
                 .forEach(job -> warnings.add("The " + JobQueries.nameOf(job) + " " + queries.silence() + ".")));
         JobReports reports = new JobReports(answers.orElse(Map.of()));
-        Answer<AnomalyList> anomalies = Answer.ask(threads, () -> anomalies(demand, reports));
+        Answer<AnomalyList> anomalies = Answer.ask(threads, () -> anomalies(demand, ofJobs));
 
         // The jobs' items come first, since they are the ones in use.
         List<String> names = Stream.concat(reports.items().stream(), stored.stream())
@@ -141,8 +141,10 @@ public final class CustomerSurvey {
     }
 
     /** Programs take a warning for an incomplete explanation, which the lack of anomalies does not make it. */
-    private AnomalyList anomalies(DemandSurvey demand, JobReports reports) {
+    private AnomalyList anomalies(DemandSurvey demand, Answer<Map<ReportingJob, CustomerReport>> ofJobs) {
         try {
+            // That answer has come. If Kafka has failed it, this throws, and the outage costs no second timeout.
+            JobReports reports = new JobReports(ofJobs.get());
             return demand.anomaliesOf(customer, wantedItem, reports.trackedItems(), now);
         } catch (RuntimeException e) {
             return DemandSurvey.unreadAnomalies(e, now);

@@ -48,8 +48,8 @@ public record JobQueries(Servers servers, Duration timeout) {
     }
 
     /** Returns the analyzer's report if it comes in time, and does not wait for a planner. */
-    public Optional<CustomerReport> askAnalyzer(String customer) {
-        return Optional.ofNullable(send(QueryKind.EXPLAIN, customer, null, List.of(ReportingJob.ANALYZER))
+    public Optional<CustomerReport> probeAnalyzer() {
+        return Optional.ofNullable(send(QueryKind.EXPLAIN, PROBE, null, List.of(ReportingJob.ANALYZER))
                 .get(ReportingJob.ANALYZER));
     }
 

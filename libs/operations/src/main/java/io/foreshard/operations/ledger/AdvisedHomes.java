@@ -9,10 +9,12 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Answer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.ledger.AdvisedMove.Basis;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.DaemonThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -24,7 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the stores whether advised items exist. The planner cannot know that: it sees only accesses and the shard map, which names a home for every id.
@@ -39,7 +43,10 @@ public final class AdvisedHomes {
 
     private final Servers servers;
     private final Duration budget;
-    private final Map<ItemAt, Checked> known = new HashMap<>();
+    private final Map<ItemAt, Checked> known = new ConcurrentHashMap<>();
+
+    /** The latest round of questions, which a silent server may keep running beyond its call. */
+    private @Nullable Answer<Optional<String>> asking;
 
     private record ItemAt(String customer, String item, String region) {
 
@@ -53,7 +60,7 @@ public final class AdvisedHomes {
         static final Checked NEVER = new Checked(Basis.UNCHECKED, Instant.MIN);
     }
 
-    /** @param budget after this time, a call begins no further batch */
+    /** @param budget after this time, a call returns what it has found out */
     public AdvisedHomes(Servers servers, Duration budget) {
         this.servers = servers;
         this.budget = budget;
@@ -67,7 +74,7 @@ public final class AdvisedHomes {
                 .filter(item -> checked(item).time().isBefore(now.minus(RECHECK_INTERVAL)))
                 .sorted(Comparator.comparing(item -> checked(item).time()))
                 .toList();
-        Optional<String> failure = due.isEmpty() ? Optional.empty() : askAll(due, now);
+        Optional<String> failure = due.isEmpty() ? Optional.empty() : askWithinBudget(due, now);
         List<AdvisedMove> moves = advice.moves().stream()
                 .map(move -> move.withBasis(checked(ItemAt.of(move)).basis()))
                 .toList();
@@ -76,6 +83,14 @@ public final class AdvisedHomes {
 
     private Checked checked(ItemAt item) {
         return known.getOrDefault(item, Checked.NEVER);
+    }
+
+    private Optional<String> askWithinBudget(List<ItemAt> items, Instant now) {
+        if (asking != null && !asking.endsWithin(Duration.ZERO)) {
+            return Optional.empty();
+        }
+        asking = Answer.ask(task -> DaemonThreads.start("advised-homes", task), () -> askAll(items, now));
+        return asking.endsWithin(budget) ? asking.get() : Optional.empty();
     }
 
     /** Returns why a server could not be asked, if one has failed. */

@@ -22,7 +22,7 @@ public final class RecentLedger {
     private static final int MAX_ENTRIES = 50_000;
 
     /** The status and the overview wait for the check of advised items. What it does not reach is left to the next call. */
-    private static final Duration CHECK_BUDGET = Duration.ofSeconds(1);
+    private static final Duration CHECK_BUDGET = Duration.ofSeconds(4);
 
     private final Servers servers;
     private final AdvisedHomes homes;

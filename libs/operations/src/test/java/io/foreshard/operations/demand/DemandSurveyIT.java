@@ -269,7 +269,7 @@ class DemandSurveyIT {
                 .until(() -> "the ACLs", () -> !operations.scores().gaps().isEmpty());
 
         Explanation refused = operations.explain("ann", "cart");
-        assertEquals(Boolean.FALSE, refused.exists());
+        assertEquals(false, refused.exists());
         assertEquals(allowed.sentences(), refused.sentences());
         assertEquals(allowed.warnings(), refused.warnings());
         assertGaps(refused.anomalies().gaps(), name(Topic.ACCESS_ANOMALIES), name(Topic.REGION_ALARMS));
