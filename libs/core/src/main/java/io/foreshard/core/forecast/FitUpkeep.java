@@ -54,7 +54,8 @@ final class FitUpkeep {
         }
         demand.windowsSinceFit = 0;
         boolean chosen = demand.chosen == DemandModel.FITTED;
-        demand.misses = chosen || present == null ? 0 : Math.min(MAX_MISSES, demand.misses + 1);
+        demand.misses =
+                present == null || (chosen && !isOfOtherFamily(present)) ? 0 : Math.min(MAX_MISSES, demand.misses + 1);
         demand.fitted = fit(demand);
         if (present == null) {
             demand.tracks[DemandModel.FITTED.code()].startFrom(demand.tracks[demand.chosen.code()]);
@@ -75,11 +76,14 @@ final class FitUpkeep {
 
     private boolean isDue(DemandSeries demand, SeriesForecaster present) {
         boolean drifted = present.drift() > DRIFT && demand.chosen == DemandModel.FITTED;
+        if (isOfOtherFamily(present)) {
+            return demand.windowsSinceFit >= MIN_WINDOWS_BETWEEN_FITS << demand.misses;
+        }
         int misses = options.alwaysForecasts() ? 0 : demand.misses;
-        return drifted || isOfOtherFamily(present) || demand.windowsSinceFit >= options.intervalWindows() << misses;
+        return drifted || demand.windowsSinceFit >= options.intervalWindows() << misses;
     }
 
-    /** A job may have been restarted with a request for another model, which should not wait for a week. */
+    /** A job may have been restarted with a request for another model, which should not wait for a week. Or the last search has found no model. */
     private boolean isOfOtherFamily(SeriesForecaster present) {
         return options.alwaysForecasts()
                 && !present.model().equalsIgnoreCase(options.family().name());
