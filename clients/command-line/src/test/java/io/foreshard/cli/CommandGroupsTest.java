@@ -13,10 +13,10 @@ import picocli.CommandLine;
 class CommandGroupsTest {
 
     @Test
-    void theHelpBeginsWithTheEightCommandsThatMostUsersNeed() {
+    void theHelpBeginsWithTheCommandsThatMostUsersNeed() {
         assertEquals(
-                List.of("whatif", "init", "status", "explain", "migrate", "pause", "policy", "tables"),
-                listedBy("--help").subList(0, 8));
+                List.of("analyze", "whatif", "init", "status", "explain", "migrate", "pause", "policy", "tables"),
+                listedBy("--help").subList(0, 9));
     }
 
     @Test

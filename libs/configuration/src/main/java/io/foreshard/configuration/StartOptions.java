@@ -57,8 +57,11 @@ public record StartOptions(Map<String, String> texts) {
             "shardMap\\.followItems",
             "sidecar\\.(keyRules|stalenessBound)");
 
-    private static final Pattern OF_SIDECAR =
-            anyOf(OF_SERVICES, "sidecar\\.(?!users\\.).*", "shardMap\\.(firstHome|localEntries)");
+    private static final Pattern OF_SIDECAR = anyOf(
+            OF_SERVICES,
+            "sidecar\\.(?!users\\.).*",
+            "sidecars\\.[^.]*\\.drainDelay",
+            "shardMap\\.(firstHome|localEntries)");
 
     public StartOptions {
         texts = Collections.unmodifiableMap(new TreeMap<>(texts));

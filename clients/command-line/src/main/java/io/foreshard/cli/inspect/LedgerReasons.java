@@ -57,6 +57,7 @@ final class LedgerReasons {
                         .put("item", entry.getItemId())
                         .put("home", entry.getPreviousRegion())
                         .put("wanted", entry.getRegion())
+                        .put("advised", entry.getKind() == LedgerKind.ADVICE)
                         .put("reason", reasonOf(entry)));
         return all.toPrettyString();
     }

@@ -61,7 +61,7 @@ public final class ReloadCommand extends DeploymentCommand {
         RestartNotes notes = new RestartNotes(deployment.configuration());
         compareJobs(notes, patience);
         compareServices(notes, patience);
-        out().println("Addresses, logins and certificates were not compared.");
+        out().println("Addresses, prefixes, logins, certificates and kafka.properties were not compared.");
     }
 
     private void compareJobs(RestartNotes notes, Duration patience) {
