@@ -177,6 +177,23 @@ class ArchiveIT {
     }
 
     @Test
+    void the_example_of_analyze_is_in_the_archive() throws Exception {
+        Path work = Files.createDirectory(folder.resolve("analyze"));
+        assertTrue(work.toFile().setWritable(true, false));
+        ChildProcess analyze = start(
+                "analyze",
+                List.of(
+                        home.resolve("bin/foreshard").toString(),
+                        "analyze",
+                        home.resolve("examples/analyze/access.csv").toString(),
+                        "--html=" + work.resolve("page.html"),
+                        "--csv=" + work));
+        assertTrue(analyze.awaitExit(SOON));
+        assertEquals(0, analyze.exitCode(), Files.readString(analyze.log()));
+        assertEquals(6, Files.readAllLines(work.resolve("scores.csv")).size());
+    }
+
+    @Test
     void the_command_line_warns_of_an_empty_variable() throws Exception {
         String foreshard = home.resolve("bin/foreshard").toString();
         ChildProcess command = start(

@@ -58,6 +58,17 @@ class ScriptsTest {
         Class.forName(main.group()).getMethod("main", String[].class);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"foreshard", "whatif"})
+    void theScriptsThatReplayALogStartClassesThatExist(String script) throws Exception {
+        Matcher main = Pattern.compile("replay (" + MAIN_CLASS + ")")
+                .matcher(Files.readString(PROJECT.resolve("scripts").resolve(script)));
+        assertTrue(main.find(), "it starts no class");
+        do {
+            Class.forName(main.group(1)).getMethod("main", String[].class);
+        } while (main.find());
+    }
+
     @Test
     void everyScriptThatStartsJavaIsSeen() throws IOException {
         TreeMap<String, Boolean> starters = new TreeMap<>();
@@ -67,7 +78,7 @@ class ScriptsTest {
             }
         }
         assertEquals(
-                List.of("bench", "chaos", "demo", "simulate", "soak", "stack", "upgrade-test", "whatif"),
+                List.of("bench", "chaos", "demo", "simulate", "soak", "stack", "upgrade-test"),
                 List.copyOf(starters.keySet()));
     }
 }

@@ -32,12 +32,7 @@ public final class FirstUseHomes {
 
     /** Returns the home of an item that has had an access. Call it while new accesses are still pending, since they may be the earliest. */
     public static Home homeOf(TrackedItem item) {
-        return homeIn(item.rememberFirstUse());
-    }
-
-    /** Returns the home of the items that were first used in a region. */
-    public static Home homeIn(Region region) {
-        return new Home(partitionIn(region), 1);
+        return new Home(partitionIn(item.rememberFirstUse()), 1);
     }
 
     /** Returns whether a score was computed for an assumed home. */
