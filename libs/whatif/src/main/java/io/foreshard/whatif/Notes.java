@@ -166,6 +166,10 @@ public final class Notes {
                 hasCopies
                         ? "Copies answer reads, as they do for keys behind the sidecar; give --data tables for table groups, and --round-trips 1 with it for strict keys. The figures of the rules and the customers count such reads as remote."
                         : "No cache or copy answers a read, as with table groups; give --data keys for keys behind the sidecar.");
+        if (!hasCopies && assumptions.roundTripsPerAccess() == 1) {
+            notes.add(
+                    "A request to tables usually takes several round trips, so moves pay sooner; --data tables assumes that.");
+        }
         if (hasCopies && !log.hasWrites()) {
             notes.add(WARNING
                     + "the log shows no writes, so copies look better than they are; --operation names the field.");
