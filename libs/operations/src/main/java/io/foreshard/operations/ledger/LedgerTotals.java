@@ -226,8 +226,8 @@ public final class LedgerTotals {
         StringBuilder text = new StringBuilder();
         Benefit.AdviceSum counted = advice.counted();
         if (counted.moves() > 0) {
-            text.append("Advised, not carried out: " + counted.moves() + " moves with a predicted saving of "
-                    + seconds(counted.savingMillis()) + "\n");
+            text.append("Advised, not carried out: " + Words.count(counted.moves(), "move")
+                    + " with a predicted saving of " + seconds(counted.savingMillis()) + "\n");
         }
         advice.caveats().forEach(sentence -> text.append(sentence).append('\n'));
         return text.toString();

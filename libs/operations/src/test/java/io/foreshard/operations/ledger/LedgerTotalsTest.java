@@ -123,7 +123,7 @@ class LedgerTotalsTest {
                 .build());
         assertTrue(
                 totals.table(totals.advice())
-                        .contains("Advised, not carried out: 1 moves with a predicted saving of 1.5 s\n"),
+                        .contains("Advised, not carried out: 1 move with a predicted saving of 1.5 s\n"),
                 () -> totals.table(totals.advice()));
         assertEquals("0 | 0 | 0", row(totals, "items"));
     }
