@@ -48,6 +48,8 @@ record MissingScores(CustomerReport report, Duration catchUpBound, TimeScale tim
                     + " To score an old log, run 'foreshard analyze LOG', or raise that option and start the job without a savepoint.";
         }
         return read
-                + ". Scores follow when the analyzer closes that window, except for items that expire soon or whose home is in no configured partition.";
+                + ". Scores follow when the analyzer closes a window. If the log has arrived all at once, the job first waits for silent Kafka partitions,"
+                + " for ten times analyzer.idleTimeout (100 s in all by default)."
+                + " Items that expire soon, or whose home is in no configured partition, get no score.";
     }
 }

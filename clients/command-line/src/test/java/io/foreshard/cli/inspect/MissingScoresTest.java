@@ -41,6 +41,13 @@ class MissingScoresTest {
     }
 
     @Test
+    void aLogThatHasJustEndedIsToldOfTheWaitForSilentPartitions() {
+        String reason = after(Duration.ofMinutes(7)).reason(Optional::empty);
+
+        assertTrue(reason.contains("ten times analyzer.idleTimeout"), reason);
+    }
+
+    @Test
     void withoutAnAcceptedAccessTheLatestRejectionIsQuoted() {
         assertTrue(after().reason(() -> REJECTION).contains("MISSING_FIELD: region is missing."));
         assertTrue(after().reason(Optional::empty).contains("has read no access so far"));
