@@ -27,7 +27,9 @@ export function scoresPage() {
       card('Highest mobility scores', scores.value?.total > 0 && `of ${plural(scores.value.total, 'item')}`,
         loaded(scores, value => scoresView(session, value)),
         h('p', {class: 'soft small note'},
-          'A score says how much of an item\'s forecast demand comes from afar. The item\'s page says why it moves or stays.')),
+          'A score says how much of an item\'s forecast demand comes from afar. A visit that has just begun raises it too, even if the home remains ',
+          'the best region for the whole forecast. An item without data is scored for the home that it would get. ',
+          'The item\'s page says why it moves or stays.')),
     ],
   };
 }
@@ -39,6 +41,7 @@ export function anomalyCards(session, {since, latest, total, alarms, gaps}) {
     card('Recent anomalies', `since ${clock(since)}`,
       gapNotes(gaps),
       latest.length > 0 ? anomalyTable(session, latest) : gaps.length === 0 && empty('The analyzer has reported no anomaly.'),
+      latest.length > 0 && h('p', {class: 'soft small note'}, 'The counts end when the anomaly is raised, so a burst may have grown since.'),
       total > latest.length && h('p', {class: 'soft small note'},
         `These are the latest ${latest.length} of ${count(total)}. `, h('code', {}, 'foreshard tail access-anomalies'), ' lists earlier ones.')),
   ];
