@@ -1,6 +1,5 @@
 package io.foreshard.whatif.analyze;
 
-import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.TrackedItem;
@@ -8,18 +7,17 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items that the analyzer remembers, in the place of Flink's state. Only the recently used ones are kept as objects. The others are packed as they are in
- * RocksDB, which takes a tenth of the memory. Not thread-safe.
+ * The items that the analyzer remembers, in the place of Flink's state. A limited number of them stay objects until they are {@linkplain #pack packed}, so busy items
+ * tend to hold these places. The others are packed as in RocksDB again right after each use: objects that live for a little longer would keep the garbage collector busy.
+ * Not thread-safe.
  */
 final class ItemTable {
 
@@ -45,7 +43,10 @@ final class ItemTable {
     }
 
     private final Map<ItemId, Entry> entries = new HashMap<>();
-    private final Queue<Entry> unpacked = new ArrayDeque<>();
+    private int unpackedCount;
+
+    /** The one item that is unpacked beyond the limit, until the next one needs its place. */
+    private @Nullable Entry surplus;
 
     Optional<Entry> find(ItemId id) {
         return Optional.ofNullable(entries.get(id));
@@ -58,6 +59,7 @@ final class ItemTable {
     }
 
     void remove(Entry entry) {
+        pack(entry);
         entries.remove(entry.id);
     }
 
@@ -78,15 +80,28 @@ final class ItemTable {
     }
 
     private TrackedItem unpack(Entry entry) throws IOException {
-        if (unpacked.size() == MAX_UNPACKED) {
-            Entry oldest = unpacked.remove();
-            oldest.packed = requireNonNull(oldest.unpacked).toBytes();
-            oldest.unpacked = null;
+        if (surplus != null) {
+            pack(surplus);
         }
+        surplus = unpackedCount < MAX_UNPACKED ? null : entry;
         TrackedItem item = entry.packed == null ? new TrackedItem() : TrackedItem.fromBytes(entry.packed);
         entry.unpacked = item;
         entry.packed = null;
-        unpacked.add(entry);
+        unpackedCount++;
         return item;
+    }
+
+    /** Frees the place of an item that will not be needed soon. */
+    void pack(Entry entry) {
+        if (entry.unpacked == null) {
+            return;
+        }
+        try {
+            entry.packed = entry.unpacked.toBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a copy in memory failed", e);
+        }
+        entry.unpacked = null;
+        unpackedCount--;
     }
 }

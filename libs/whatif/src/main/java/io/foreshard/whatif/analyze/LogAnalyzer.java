@@ -128,6 +128,7 @@ final class LogAnalyzer {
         } else if (isLongSilent(item)) {
             evaluation.closePassedWindows(context(item));
             item.dormant = true;
+            items.pack(item);
             reschedule(item, item.due.at(evaluation.forgottenAt(item.due, windowEnd)));
         } else {
             reschedule(item, evaluation.onWindowEnd(context(item), item.due, windowEnd));

@@ -155,8 +155,8 @@ class AnalyzeTest {
 
     @Test
     void anItemKeepsItsHistoryAmongMoreItemsThanStayUnpacked() throws IOException {
+        IntStream.rangeClosed(0, ItemTable.MAX_UNPACKED).forEach(other -> add("c" + other, "eu-west", 0, 1));
         add("anna", "eu-west", 0, 3);
-        IntStream.rangeClosed(0, ItemTable.MAX_UNPACKED).forEach(other -> add("c" + other, "eu-west", 1, 1));
         add("anna", "eu-west", 1, 2);
 
         assertEquals(0, run(written()), printed::toString);
