@@ -1,6 +1,5 @@
 package io.foreshard.whatif.analyze;
 
-
 import io.foreshard.analysis.Due;
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.Home;
