@@ -4,6 +4,7 @@ import io.foreshard.configuration.AccessLogConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.logs.CountryCodes;
+import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.Operation;
 import io.foreshard.whatif.files.LogFile;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Collects the accesses of some files in memory. For one use by one thread. */
 final class LogReading {
@@ -26,6 +28,9 @@ final class LogReading {
 
     /** The time and memory of a replay grow with the number of regions. More than these mean that the wrong field was taken for the region. */
     private static final int MAX_REGIONS = 100;
+
+    /** No-break spaces, zero-width spaces and byte order marks come along with copied text. */
+    private static final Pattern HIDDEN_CHARACTER = Pattern.compile("[\\x{A0}\\x{2007}\\x{202F}\\x{200B}\\x{FEFF}]");
 
     private final Progress progress;
     private final List<Access> accesses = new ArrayList<>();
@@ -51,6 +56,7 @@ final class LogReading {
             countryCodes.addAll(all.read(files, onMapping, this::keep));
             warnings.addAll(all.warnings());
         }
+        warnOfHiddenCharacters();
         accesses.sort(Comparator.comparingLong(Access::timestampMillis));
         if (accesses.isEmpty()) {
             String names = files.size() == 1 ? files.get(0).path().toString() : "each of the files";
@@ -68,9 +74,19 @@ final class LogReading {
         return countryCodes;
     }
 
-    /** Returns the questions in spite of which a field was taken. */
+    /** Returns the doubts in spite of which the log was read. */
     List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** An id is the key of its data, so it is never corrected. */
+    private void warnOfHiddenCharacters() {
+        items.keySet().stream()
+                .map(ItemId::key)
+                .filter(HIDDEN_CHARACTER.asPredicate())
+                .min(Comparator.naturalOrder())
+                .ifPresent(key -> warnings.add("Some ids contain a no-break or zero-width space, such as '"
+                        + VisibleText.of(key) + "'. They count apart from ids that look the same."));
     }
 
     private void keep(AccessEvent event) {

@@ -100,6 +100,16 @@ class AnalyzeTest {
     }
 
     @Test
+    void aNoBreakSpaceThatSplitsACustomerIsNamed() throws IOException {
+        add("Acme Ltd", "eu-west", 0, 2);
+        add("Acme" + Character.toString(0xA0) + "Ltd", "eu-west", 1, 1);
+
+        assertEquals(0, run(written()), printed::toString);
+
+        assertPrinted("Warning: Some ids contain a no-break or zero-width space, such as 'Acme.Ltd");
+    }
+
+    @Test
     void aChosenCustomerIsShownAloneButTheFilesHaveAll() throws IOException {
         add("anna", "eu-west", 0, 8);
         add("bob", "us-east", 0, 8);
