@@ -5,6 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
@@ -77,11 +78,7 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         }
         Optional<MigrationOutcome.Kind> end = switch (event.getState()) {
             case DONE -> Optional.of(MigrationOutcome.Kind.DONE);
-            case ABORTED ->
-                Optional.of(
-                        event.getCause().equals(Cause.NOTHING_TO_MOVE.name())
-                                ? MigrationOutcome.Kind.NO_DATA
-                                : MigrationOutcome.Kind.ABORTED);
+            case ABORTED -> Optional.of(kindOfAbort(event));
             case REFUSED -> Optional.of(MigrationOutcome.Kind.REFUSED);
             default -> Optional.empty();
         };
@@ -92,5 +89,14 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         topology.regionOf(new PartitionId(event.getTargetPartition()))
                 .ifPresent(region -> decider.onMigrationOutcome(
                         item.placement(), new MigrationOutcome(region, end.get(), now), now));
+    }
+
+    private static MigrationOutcome.Kind kindOfAbort(MigrationEvent event) {
+        if (event.getCause().equals(Cause.NOTHING_TO_MOVE.name())) {
+            return MigrationOutcome.Kind.NO_DATA;
+        }
+        boolean unused = event.getCause().equals(Cause.DEADLINE.name())
+                && Verdict.PROBATION.name().equals(event.getVerdict());
+        return unused ? MigrationOutcome.Kind.DROPPED : MigrationOutcome.Kind.ABORTED;
     }
 }

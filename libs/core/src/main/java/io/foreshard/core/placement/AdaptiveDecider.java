@@ -45,8 +45,8 @@ final class AdaptiveDecider implements PlacementDecider {
         this.gate = gate;
         RegionPrices prices = new RegionPrices(gate.constraints().topology(), settings.moveCostRoundTrips());
         this.intake = new RunIntake(prices, settings.moveCostPerMiB(), population);
-        this.proposals = new Proposals(
-                gate, new BenefitEstimator(settings.benefitConfidence(), population), population.firstVisits);
+        this.proposals =
+                new Proposals(gate, new BenefitEstimator(settings.benefitConfidence(), population), population);
         this.prefetches = new Prefetches(gate, population.hints);
     }
 
@@ -95,6 +95,10 @@ final class AdaptiveDecider implements PlacementDecider {
     public void onMigrationOutcome(ItemPlacement item, MigrationOutcome outcome, Instant now) {
         if (outcome.kind() == MigrationOutcome.Kind.DONE) {
             item.moves.succeed(now.toEpochMilli());
+        } else if (outcome.kind() == MigrationOutcome.Kind.DROPPED
+                && !item.virtual.track(item.virtual.leader()).isAhead()) {
+            // Only a new access asks for this shadow again, and that access should not wait.
+            item.moves.withdraw();
         } else {
             item.moves.fail(now.toEpochMilli(), gate.cooldown(item).toMillis());
             if (outcome.kind() != MigrationOutcome.Kind.NO_DATA) { // that changes only with a write, which brings a run
@@ -144,7 +148,7 @@ final class AdaptiveDecider implements PlacementDecider {
         }
         AccessCosts prices = intake.prices(item);
         HorizonPlan plan = anticipate(item, now.toEpochMilli());
-        if (trigger == MoveTrigger.RUN) {
+        if (trigger == MoveTrigger.RUN && !item.run.endsWithSingleRead()) {
             Experience shared = intake.experience(item);
             int learned = item.learned.decide(item, plan, prices, shared);
             long known = item.run.lastMillis() + RunIntake.delayMillis(item.run.lastMillis(), now.toEpochMilli());

@@ -44,12 +44,17 @@ final class HomeNeed {
         return readsInRow.getOrDefault(region, 0) == READS_OF_A_READER;
     }
 
+    /** Returns whether the latest access from this region was a read that a copy can answer. */
+    boolean hasLastRead(Region region) {
+        return readsInRow.containsKey(region);
+    }
+
     Optional<Obstacle> obstacle(Region target) {
         if (onlyReads(target)) {
             return obstacleOf("copies answer the accesses from " + target + ", whose latest " + READS_OF_A_READER
                     + " were all reads");
         }
-        return readsInRow.containsKey(target) && neededAtMillis <= movedAtMillis
+        return hasLastRead(target) && neededAtMillis <= movedAtMillis
                 ? obstacleOf(
                         "it has only been read since its last move, and a copy in " + target + " answers such reads")
                 : Optional.empty();

@@ -27,7 +27,10 @@ public final class Population {
     /** What older runs keep of their weight with every new run of any item. */
     static final double RUN_FADE = 0.9999;
 
-    private static final int VERSION = 9;
+    private static final int VERSION = 10;
+
+    /** The version of release 0.4. */
+    private static final int WITHOUT_SINGLE_READS = 9;
 
     private static final int WITHOUT_HINTS = 8;
 
@@ -40,6 +43,10 @@ public final class Population {
     final DwellTable dwell = new DwellTable();
     final FirstVisits firstVisits = new FirstVisits();
     final HintOutcomes hints = new HintOutcomes();
+
+    /** The visits that began with one of the {@link SingleReads}. */
+    final FirstVisits singleReads = new FirstVisits();
+
     private final SortedMap<Integer, Experience> byPriceClass = new TreeMap<>();
     private final BenefitTrust trust = new BenefitTrust();
 
@@ -65,6 +72,7 @@ public final class Population {
         trust.add(other.trust);
         firstVisits.add(other.firstVisits);
         hints.add(other.hints);
+        singleReads.add(other.singleReads);
     }
 
     public byte[] toBytes() {
@@ -81,6 +89,7 @@ public final class Population {
         trust.writeTo(out);
         firstVisits.writeTo(out);
         hints.writeTo(out);
+        singleReads.writeTo(out);
     }
 
     /** @throws IllegalArgumentException if the bytes are not of a known version */
@@ -110,6 +119,9 @@ public final class Population {
         }
         if (version > WITHOUT_HINTS) {
             population.hints.readFrom(in);
+        }
+        if (version > WITHOUT_SINGLE_READS) {
+            population.singleReads.readFrom(in);
         }
         return population;
     }

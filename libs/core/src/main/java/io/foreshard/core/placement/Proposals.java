@@ -1,10 +1,10 @@
 package io.foreshard.core.placement;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.MobilityScore;
 import io.foreshard.core.placement.BenefitEstimator.Estimate;
-import io.foreshard.core.placement.habits.FirstVisits;
 import io.foreshard.core.placement.habits.Timetable;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
@@ -17,18 +17,17 @@ import java.util.Optional;
  * Turns the place at which an item's leading rule has it into a move, or into the reason why the item stays. A move is only proposed if its own figures support
  * it: its score is at least the threshold, and its benefit is positive.
  */
-record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits firstVisits) {
+record Proposals(DecisionGate gate, BenefitEstimator benefits, Population population) {
+
+    /** Single reads get shadows while at least this share of the latest ones was followed by further use. A report therefore gets about a dozen. */
+    private static final double MIN_CONFIRMED_SHARE = 0.5;
 
     /** Returns a move, a reason for staying that has not been published yet, or nothing. */
     Optional<PlacementDecision> decide(
             ItemPlacement item, HorizonPlan plan, AccessCosts prices, MoveTrigger trigger, Instant now) {
         Track track = item.virtual.track(item.virtual.leader());
         int place = track.place();
-        double missed = item.virtual.missedAt(place);
-        // A newly elected rule may have been elsewhere for long. The item goes there only when accesses give it a
-        // cause.
-        boolean asking =
-                item.run.comesFrom(place) ? missed > 0 : item.run.known() && !track.isAhead() && missed > prices.move();
+        boolean asking = isAskedFor(item, track, prices);
         // A move on probation only waits for demand, so it gives way to demand that is there.
         if (item.pendingTarget(now).isPresent() && !(asking && item.moves.isOnProbation())) {
             item.lookAgainAt(item.moves.pendingUntil());
@@ -36,24 +35,63 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
         }
         item.virtual.holdBack(false);
         if (place != item.homeIndex() && (asking || track.isAhead())) {
-            return propose(item, new Wish(place, !asking, trigger), plan, prices, now);
+            return propose(
+                    item, new Wish(place, asking ? Occasion.RUN : Occasion.FORESIGHT, trigger), plan, prices, now);
         }
         if (!item.run.known() || item.virtual.missedAt(item.run.region()) == 0) {
             return Optional.empty();
+        }
+        if (trigger == MoveTrigger.RUN && isWorthShadow(item, prices)) {
+            return propose(item, new Wish(item.run.region(), Occasion.SINGLE_READ, trigger), plan, prices, now);
         }
         Region remote = item.regions.region(item.run.region());
         Obstacle obstacle = gate.obstacle(item, remote, now).orElseGet(() -> patience(item, prices));
         return stay(item, remote, obstacle, now);
     }
 
-    /** @param ahead whether the accesses that the move is for have not begun yet */
-    private record Wish(int target, boolean ahead, MoveTrigger trigger) {}
+    /** A newly elected rule may have been elsewhere for long. The item goes there only when accesses give it a cause. */
+    private static boolean isAskedFor(ItemPlacement item, Track track, AccessCosts prices) {
+        double missed = item.virtual.missedAt(track.place());
+        return item.run.comesFrom(track.place())
+                ? missed > 0 && !item.run.endsWithSingleRead()
+                : item.run.known() && !track.isAhead() && missed > prices.move();
+    }
+
+    /** Returns whether the present run is a single read that the leading rule might follow if it were a write. A whole customer cannot be on probation. */
+    private boolean isWorthShadow(ItemPlacement item, AccessCosts prices) {
+        Rule leader = item.virtual.leader();
+        boolean mayFollow = leader == Rule.LEARNED
+                || item.run.comesFrom(item.virtual.track(leader).place())
+                || leader.patience(item.run.comesFrom(item.virtual.mainRegion()), prices.move()) == 1;
+        return item.run.endsWithSingleRead()
+                && item.run.length() == 1
+                && mayFollow
+                && !item.item().itemId().equals(ItemId.WHOLE_CUSTOMER)
+                && population.singleReads.probabilityOfSecondAccess() >= MIN_CONFIRMED_SHARE;
+    }
+
+    /** What a move rests on. */
+    private enum Occasion {
+        RUN,
+        SINGLE_READ,
+
+        /** The accesses that the move is for have not begun yet. */
+        FORESIGHT
+    }
+
+    private record Wish(int target, Occasion occasion, MoveTrigger trigger) {
+
+        boolean ahead() {
+            return occasion == Occasion.FORESIGHT;
+        }
+    }
 
     private Optional<PlacementDecision> propose(
             ItemPlacement item, Wish wish, HorizonPlan plan, AccessCosts prices, Instant now) {
         Region target = item.regions.region(wish.target());
         Optional<Obstacle> obstacle = gate.obstacle(item, target, now)
                 .or(() -> gate.obstacleOfScore(item, score(item, wish)))
+                .or(() -> obstacleOfSingleReads(item, wish))
                 .or(() -> obstacleOfNewItem(item, wish.target(), prices));
         if (obstacle.isPresent()) {
             item.virtual.holdBack(true);
@@ -68,12 +106,20 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
         return Optional.of(move(item, wish, plan, estimate, prices, now));
     }
 
+    private static Optional<Obstacle> obstacleOfSingleReads(ItemPlacement item, Wish wish) {
+        boolean inUse = !wish.ahead() && item.run.comesFrom(wish.target());
+        return !inUse && SingleReads.areAllFrom(item, wish.target())
+                ? Optional.of(SingleReads.obstacle(item.regions.region(wish.target())))
+                : Optional.empty();
+    }
+
     private Optional<Obstacle> obstacleOfNewItem(ItemPlacement item, int target, AccessCosts prices) {
         // One slow answer makes a move look nearly free, but says little about an item that has had no other.
         double movePrice = Math.max(prices.move(), gate.settings().moveCostRoundTrips());
         boolean waits = item.run.comesFrom(target)
                 && item.isFirstVisit(target)
-                && firstVisits.isTooShort(item.run.length(), prices.access(item.homeIndex(), target), movePrice);
+                && population.firstVisits.isTooShort(
+                        item.run.length(), prices.access(item.homeIndex(), target), movePrice);
         if (!waits) {
             return Optional.empty();
         }
@@ -96,12 +142,8 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
             ItemPlacement item, Wish wish, HorizonPlan plan, Estimate estimate, AccessCosts prices, Instant now) {
         Region target = item.regions.region(wish.target());
         Instant arrival = wish.ahead() ? arrival(item, wish.target(), plan, now) : null;
-        Instant deadline =
-                (arrival == null ? now : arrival).plus(gate.settings().requestDeadline());
-        boolean certain = !wish.ahead()
-                || item.virtual.leader().foresight() != Rule.Foresight.BY_PLAN
-                || estimate.benefit().lowerMillis() > 0;
-        Verdict verdict = certain ? Verdict.CONFIDENT : Verdict.PROBATION;
+        Instant deadline = (arrival == null ? now : arrival).plusMillis(validMillis(wish, prices));
+        Verdict verdict = isCertain(item, wish, estimate) ? Verdict.CONFIDENT : Verdict.PROBATION;
         if (verdict == Verdict.CONFIDENT) {
             item.moves.begin(target, now.toEpochMilli(), deadline.toEpochMilli());
         } else {
@@ -111,9 +153,11 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
         item.lookAgainAt(deadline.toEpochMilli());
         double score = score(item, wish);
         double threshold = gate.scoreThreshold(item);
-        String occasion = arrival == null
-                ? "a run of " + item.run.length() + " from " + item.regions.region(item.run.region())
-                : "accesses from " + target + " are expected at " + arrival;
+        String occasion = switch (wish.occasion()) {
+            case RUN -> "a run of " + item.run.length() + " from " + item.regions.region(item.run.region());
+            case SINGLE_READ -> "a single read from " + target + ", so the shadow waits for further use";
+            case FORESIGHT -> "accesses from " + target + " are expected at " + arrival;
+        };
         return new PlacementDecision.Move(
                 item.item(),
                 item.home(),
@@ -131,6 +175,23 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
                         + " (threshold " + Numbers.format(threshold) + "); " + describe(estimate));
     }
 
+    private long validMillis(Wish wish, AccessCosts prices) {
+        long configured = gate.settings().requestDeadline().toMillis();
+        return wish.occasion() == Occasion.SINGLE_READ
+                ? Math.min(configured, SingleReads.probationMillis(prices))
+                : configured;
+    }
+
+    private static boolean isCertain(ItemPlacement item, Wish wish, Estimate estimate) {
+        return switch (wish.occasion()) {
+            case RUN -> true;
+            case SINGLE_READ -> false;
+            case FORESIGHT ->
+                item.virtual.leader().foresight() != Rule.Foresight.BY_PLAN
+                        || estimate.benefit().lowerMillis() > 0;
+        };
+    }
+
     private static Instant arrival(ItemPlacement item, int target, HorizonPlan plan, Instant now) {
         return Instant.ofEpochMilli(item.timetable
                 .next(item.homeIndex(), item.run.lastMillis(), now.toEpochMilli())
@@ -140,6 +201,9 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, FirstVisits first
     }
 
     private static Obstacle patience(ItemPlacement item, AccessCosts prices) {
+        if (item.run.endsWithSingleRead()) {
+            return SingleReads.obstacle(item.regions.region(item.run.region()));
+        }
         String text = "a run of " + item.run.length() + " is not enough: " + describeLeader(item, prices);
         return new Obstacle(Standing.Cause.PATIENCE, "patience", text, Obstacle.UNTIL_NEWS);
     }

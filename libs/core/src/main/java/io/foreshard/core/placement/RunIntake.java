@@ -84,7 +84,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             if (item.learned.moveInputs.hasFinishedRun()) {
                 boolean main = region == item.virtual.mainRegion();
                 item.dwell.add(main, previous.length(), DwellTable.ITEM_FADE);
-                if (item.virtual.teaches()) {
+                if (item.virtual.teaches() && !progress.endsWithSingleRead()) {
                     population.dwell.add(main, previous.length(), Population.RUN_FADE);
                 }
             }
@@ -126,8 +126,20 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         if (item.isFirstVisit(growth.region())) {
             population.firstVisits.book(growth);
         }
+        boolean single = SingleReads.isSingle(item, growth, prices);
+        boolean afterSingle = !single && item.run.endsWithSingleRead();
+        item.run.endWithSingleRead(single);
+        if (growth.before() == 0 ? single : afterSingle) {
+            population.singleReads.book(growth);
+        }
         item.learned.book(growth, prices, experience(item));
-        item.virtual.book(growth, prices, experience(item));
+        if (single) {
+            item.virtual.bookSingleRead(growth, prices, experience(item));
+        } else if (afterSingle) {
+            item.virtual.bookAfterSingleRead(growth, prices, experience(item));
+        } else {
+            item.virtual.book(growth, prices, experience(item));
+        }
     }
 
     /** Lets the item start anew among the items of its price, if that has changed much. */

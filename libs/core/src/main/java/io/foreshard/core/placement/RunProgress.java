@@ -9,11 +9,16 @@ public final class RunProgress {
 
     private static final int NONE = 255;
 
+    // The bits of a stored byte. The releases up to 0.4 wrote only the first.
+    private static final int ENDED = 1;
+    private static final int SINGLE_READ = 2;
+
     private int region = NONE;
     private long startMillis = ItemPlacement.NEVER;
     private long lastMillis = ItemPlacement.NEVER;
     private long length;
     private boolean ended;
+    private boolean singleRead;
 
     /** Whether there has been a run at all. */
     boolean known() {
@@ -39,6 +44,15 @@ public final class RunProgress {
 
     public long length() {
         return length;
+    }
+
+    /** Returns whether the latest access is one of the {@link SingleReads}. */
+    boolean endsWithSingleRead() {
+        return known() && singleRead;
+    }
+
+    void endWithSingleRead(boolean isSingleRead) {
+        singleRead = isSingleRead;
     }
 
     boolean isSameRun(int otherRegion, long otherStartMillis) {
@@ -80,11 +94,13 @@ public final class RunProgress {
         out.writeLong(startMillis);
         out.writeLong(lastMillis);
         out.writeLong(length);
-        out.writeBoolean(ended);
+        out.writeByte((ended ? ENDED : 0) | (singleRead ? SINGLE_READ : 0));
     }
 
     void readFrom(DataInput in) throws IOException {
         set(in.readUnsignedByte(), in.readLong(), in.readLong(), in.readLong());
-        ended = in.readBoolean();
+        int flags = in.readUnsignedByte();
+        ended = (flags & ENDED) != 0;
+        singleRead = (flags & SINGLE_READ) != 0;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /**
  * Learns whether new items are used again. Tokens, idempotency keys and the ids that a scanner invents have one short visit and no other, so they have no
- * record of their own from which the rules could learn.
+ * record of their own from which the rules could learn. The same holds for the keys that a report reads from a region that is new to them.
  *
  * <p>It counts how many of the latest first visits from afar have reached each length. A visit counts as over until its next access arrives, so a burst of such
  * keys is recognized while it lasts. If that is wrong, an item waits for one or two more accesses. Not thread-safe.
@@ -52,13 +52,22 @@ public final class FirstVisits {
     public boolean isTooShort(long length, double accessPrice, double movePrice) {
         double waited = 0;
         for (long later = length + 1; later <= MAX_LENGTH; later++) {
-            double probability = (reached[(int) later - 1] + PRIOR_VISITS) / (reached[(int) length - 1] + PRIOR_VISITS);
+            double probability = probability(length, later);
             waited += probability * accessPrice;
             if (waited + probability * movePrice < movePrice) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns the probability that a visit has a second access. */
+    public double probabilityOfSecondAccess() {
+        return probability(1, 2);
+    }
+
+    private double probability(long length, long later) {
+        return (reached[(int) later - 1] + PRIOR_VISITS) / (reached[(int) length - 1] + PRIOR_VISITS);
     }
 
     /** Takes the mean of both, since the memory has a fixed length. */

@@ -19,6 +19,9 @@ public record MigrationOutcome(Region target, Kind kind, Instant eventTime) {
         ABORTED,
         REFUSED,
         /** It was aborted because the item has no data, as when a client has asked for a key that does not exist. */
-        NO_DATA
+        NO_DATA,
+
+        /** It was on probation, and no access came to its shadow. */
+        DROPPED
     }
 }

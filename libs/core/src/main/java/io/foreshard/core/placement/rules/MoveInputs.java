@@ -86,6 +86,11 @@ public final class MoveInputs {
         return changes > 0;
     }
 
+    public FinishedRuns finishedRuns(int region) {
+        return new FinishedRuns(
+                (long) runs[region], Math.expm1(logLengths[region] / Math.max(1, runs[region])), ends[region]);
+    }
+
     /** The region of the last finished run, or the given one. */
     int lastOr(int other) {
         return last == NONE ? other : last;

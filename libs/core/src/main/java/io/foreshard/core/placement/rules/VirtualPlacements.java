@@ -151,9 +151,29 @@ public final class VirtualPlacements {
 
     /** Books the accesses by which a run has grown. They lie within one hour. */
     public void book(Growth growth, AccessCosts prices, Experience shared) {
+        boolean change =
+                growth.before() == 0 && (bookedMillis != ItemPlacement.NEVER || growth.region() != actual.place());
+        book(growth, change, prices, shared);
+    }
+
+    /** Books a read that no rule follows. It counts towards their patience, but is no change of region, so a report teaches nothing. */
+    public void bookSingleRead(Growth read, AccessCosts prices, Experience shared) {
+        advance(read.untilMillis());
+        double[] paid = new double[RULES];
+        Arrays.setAll(paid, rule -> tracks[rule].serve(read, Rule.ENDLESS, prices));
+        remember(false, paid);
+        bookMissed(read, prices);
+        elect(prices, shared);
+    }
+
+    /** Books the accesses after a single read. They are a change of region unless the home simply goes on. */
+    public void bookAfterSingleRead(Growth growth, AccessCosts prices, Experience shared) {
+        book(growth, growth.before() > 0 || growth.region() != actual.place(), prices, shared);
+    }
+
+    private void book(Growth growth, boolean change, AccessCosts prices, Experience shared) {
         int region = growth.region();
         boolean first = bookedMillis == ItemPlacement.NEVER;
-        boolean change = growth.before() == 0 && (!first || region != actual.place());
         advance(growth.untilMillis());
         if (change) {
             changes++;
