@@ -77,6 +77,11 @@ public final class Comparison {
         return moves;
     }
 
+    /** Adds a replay of these settings under {@code planner.policy: threshold}, and returns its moves. */
+    public List<Move> planThreshold(PlacementSettings settings) {
+        return plan(WhatIfResult.THRESHOLD, settings.withRules(PlacementSettings.Rules.THRESHOLD));
+    }
+
     /** Adds the moves of a replay to the result. */
     void add(String name, List<Move> moves) {
         Timeline timeline = new Timeline(name, log, prices, assumptions);

@@ -39,6 +39,11 @@ final class HomeNeed {
         movedAtMillis = nowMillis;
     }
 
+    /** Returns the event time of the latest move that the planner has asked for. */
+    long movedAtMillis() {
+        return movedAtMillis;
+    }
+
     /** Returns whether the accesses of this region cost nothing, wherever the item is. */
     boolean onlyReads(Region region) {
         return readsInRow.getOrDefault(region, 0) == READS_OF_A_READER;

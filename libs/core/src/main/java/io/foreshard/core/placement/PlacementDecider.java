@@ -20,9 +20,11 @@ public interface PlacementDecider {
     /** A decider by the rules of the settings. */
     static PlacementDecider of(PlacementSettings settings, PlacementConstraints constraints, Population population) {
         DecisionGate gate = new DecisionGate(settings, constraints);
-        return settings.rules() == PlacementSettings.Rules.FOLLOW_LAST
-                ? new FollowLastDecider(gate)
-                : new AdaptiveDecider(gate, population);
+        return switch (settings.rules()) {
+            case ADAPTIVE -> new AdaptiveDecider(gate, population);
+            case FOLLOW_LAST -> new FollowLastDecider(gate);
+            case THRESHOLD -> new ThresholdDecider(gate, population);
+        };
     }
 
     /** A score arrived; one for another epoch than the item's is ignored. */

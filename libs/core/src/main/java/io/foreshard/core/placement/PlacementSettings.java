@@ -9,7 +9,9 @@ public record PlacementSettings(
         @Setting(
                 key = "policy",
                 value = "adaptive",
-                text = "Rules that decide: adaptive, or follow-last (moves after every remote access; for comparison)")
+                text =
+                        "Rules that decide: adaptive, threshold (moves an item whose score reaches scoreHigh to its best region),"
+                                + " or follow-last (moves after every remote access; for comparison)")
         Rules rules,
 
         @Setting(value = "0.02", range = "0..1", text = "Mobility score that an item needs for a move")
@@ -69,7 +71,9 @@ public record PlacementSettings(
         /** Learned from the item and the population. */
         ADAPTIVE,
         /** After every remote access; for comparison. */
-        FOLLOW_LAST
+        FOLLOW_LAST,
+        /** An item whose score reaches the threshold is shadowed in its best region, and cut over. */
+        THRESHOLD
     }
 
     public PlacementSettings {
@@ -78,8 +82,17 @@ public record PlacementSettings(
 
     /** Returns these settings with another price of a move, in mean round trips. */
     public PlacementSettings withMoveCost(double roundTrips) {
+        return with(rules, roundTrips);
+    }
+
+    /** Returns these settings with other rules. */
+    public PlacementSettings withRules(Rules other) {
+        return with(other, moveCostRoundTrips);
+    }
+
+    private PlacementSettings with(Rules deciding, double roundTrips) {
         return new PlacementSettings(
-                rules,
+                deciding,
                 scoreHigh,
                 benefitConfidence,
                 roundTrips,

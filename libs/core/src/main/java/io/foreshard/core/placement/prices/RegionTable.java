@@ -75,6 +75,11 @@ public final class RegionTable {
         return known;
     }
 
+    /** Returns the event time with which a region was last {@link #put}. */
+    public long lastUsedMillis(int index) {
+        return lastUsed[index];
+    }
+
     /** Regions used since the given time. */
     public int usedSince(long millis) {
         int used = 0;
