@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that what-if reports, on the terminal, in the page and as JSON. Immutable.
  *
+ * @param thresholdPlacement the first settings under the policy threshold; it stands apart, since programs read the other placements by position
  * @param steps where the gain comes from
  * @param prices waiting against the number of moves
  * @param startMs the time of the first access
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 record Answer(
         Verdict verdict,
         @JsonUnwrapped WhatIfResult result,
+        WhatIfResult.Placement thresholdPlacement,
         List<Breakdown.Step> steps,
         List<Price> prices,
         long startMs,
@@ -69,7 +71,7 @@ record Answer(
                     price -> printRow(out, price.setting(), price.waitingShare(), price.waitingMs(), price.moves()));
         }
         out.println();
-        result.print(out, regions.size() > 1);
+        result.withPolicy(thresholdPlacement).print(out, regions.size() > 1);
         if (!topCustomers.isEmpty()) {
             out.println();
             printCustomers(topCustomers.stream().limit(PRINTED_CUSTOMERS).toList(), out);

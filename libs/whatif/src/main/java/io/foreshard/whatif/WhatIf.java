@@ -151,10 +151,17 @@ public final class WhatIf implements Callable<Integer> {
                 : configurations.get(0).planner().placement().moveCostRoundTrips();
         Comparison comparison = new Comparison(log, topology, move, assumptions, input::log);
         Caching caching = model.caching(log, tableGroups(), timeFactor(), isPlain());
+        ThresholdReplay threshold = new ThresholdReplay(
+                new Comparison(log, topology, move, assumptions, input::log), settings(configurations.get(0)), caching);
+        threshold.startIfThereIsRoom(log);
         List<Comparison.Move> moves = plan(comparison, configurations, caching);
+        List<Answer.Price> prices =
+                curve(comparison, settings(configurations.get(0)), moves, model.prices(log, cost != null), caching);
+        comparison.add(WhatIfResult.THRESHOLD, threshold.moves());
         List<Breakdown.Step> steps = comparison.breakdown(caching).steps(moves);
         Gains gains = comparison.gains(moves);
-        WhatIfResult result = comparison.result(input.name(), false);
+        WhatIfResult withThreshold = comparison.result(input.name(), false);
+        WhatIfResult result = withThreshold.without(configurations.size());
         List<Gains.Customer> customers = gains.customers();
         List<Gains.Customer> top = customers.stream()
                 .filter(customer -> customer.savedMs() > 0)
@@ -165,8 +172,9 @@ public final class WhatIf implements Callable<Integer> {
         return new Answer(
                 Verdict.of(result, steps, log.skippedShare()),
                 result,
+                withThreshold.placements().get(configurations.size()),
                 steps,
-                curve(comparison, settings(configurations.get(0)), moves, model.prices(log, cost != null), caching),
+                prices,
                 log.startMillis(),
                 log.endMillis(),
                 customers.size(),

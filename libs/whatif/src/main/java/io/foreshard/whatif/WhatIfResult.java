@@ -3,6 +3,7 @@ package io.foreshard.whatif;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,25 @@ public record WhatIfResult(
         public String label() {
             return policy && !name.startsWith(FORESHARD) ? FORESHARD + ", " + name : name;
         }
+    }
+
+    /** Returns this result without the placement at an index. */
+    WhatIfResult without(int index) {
+        List<Placement> others = new ArrayList<>(placements);
+        others.remove(index);
+        return withPlacements(others);
+    }
+
+    /** Returns this result with a further policy after its own. */
+    WhatIfResult withPolicy(Placement policy) {
+        List<Placement> all = new ArrayList<>(placements);
+        all.add((int) placements.stream().filter(Placement::policy).count(), policy);
+        return withPlacements(all);
+    }
+
+    private WhatIfResult withPlacements(List<Placement> others) {
+        return new WhatIfResult(
+                trace, accesses, items, days, moveCost, roundTripsPerAccess, meanRoundTripMs, optimum, others);
     }
 
     /** As a table. */

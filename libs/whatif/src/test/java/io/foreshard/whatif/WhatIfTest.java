@@ -96,6 +96,21 @@ class WhatIfTest {
     }
 
     @Test
+    void thePolicyThresholdIsShownWithTheFiguresOfItsOwnReplay() throws IOException {
+        JsonNode asked = placement(compare(csv(), "planner: {policy: threshold}", "--home=us"), 0);
+        JsonNode result = compare(csv(), "planner: {policy: follow-last}", "--home=us");
+
+        JsonNode beside = result.get("threshold_placement");
+        assertTrue(asked.get("moves").asInt() > 0);
+        assertTrue(
+                asked.get("moves").asInt() < placement(result, 0).get("moves").asInt());
+        assertEquals(asked.get("timeline"), beside.get("timeline"));
+        assertEquals("Foreshard with the policy threshold", beside.get("label").asText());
+        assertEquals(4, result.get("placements").size(), "the other placements keep their positions");
+        assertTrue(printed.toString().contains("\nForeshard with the policy threshold  "), printed::toString);
+    }
+
+    @Test
     void itemsStartAtTheGivenHome() throws IOException {
         JsonNode result =
                 compare(csv(), "planner: {policy: follow-last, cooldown: 0s, scoreHigh: 0}", "--cost=1.5", "--home=us");
