@@ -115,16 +115,26 @@ final class AdaptiveDecider implements PlacementDecider {
     @Override
     public Optional<Instant> nextTick(ItemPlacement item, Instant now) {
         long nowMillis = now.toEpochMilli();
-        long next = Long.MAX_VALUE;
-        if (isShared(item, nowMillis)) {
-            next = item.quietUntil;
-        }
+        long next = isShared(item, nowMillis) ? item.quietUntil : nextStartByHabit(item, nowMillis);
         if (nowMillis - item.run.lastMillis() < WAITING_MILLIS) {
             next = Math.min(next, item.lookAgainMillis());
         }
         return next == Long.MAX_VALUE
                 ? Optional.empty()
                 : Optional.of(Instant.ofEpochMilli(Math.max(next, nowMillis + 1)));
+    }
+
+    /** After a cancelled weekly trip, only one region has used the item for too long to consult the forecast. The next trip is still expected. */
+    private long nextStartByHabit(ItemPlacement item, long nowMillis) {
+        return item.timetable
+                .nextInWeek(item.homeIndex(), item.run.lastMillis(), nowMillis)
+                .map(pause -> pause.departureMillis() - leadMillis(intake.prices(item)))
+                .filter(start -> start > nowMillis)
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private long leadMillis(AccessCosts prices) {
+        return Math.min(settings.leadTime().toMillis(), prices.moveMillis() + LEAD_MARGIN_MILLIS);
     }
 
     private static boolean isShared(ItemPlacement item, long nowMillis) {
@@ -163,7 +173,7 @@ final class AdaptiveDecider implements PlacementDecider {
     /** Plans from the time at which a move that starts now would be over, lets the rules with foresight act on the plan, and sets the next tick. */
     private HorizonPlan anticipate(ItemPlacement item, long nowMillis) {
         AccessCosts prices = intake.prices(item);
-        long lead = Math.min(settings.leadTime().toMillis(), prices.moveMillis() + LEAD_MARGIN_MILLIS);
+        long lead = leadMillis(prices);
         HorizonPlan plan = new HorizonPlan(item.demand(), item.regions, prices, nowMillis + lead);
         boolean inUse = item.run.known() && HorizonPlan.endOfHour(item.run.lastMillis()) > nowMillis + lead;
         item.virtual.anticipate(plan, inUse ? item.run.region() : -1, settings.benefitConfidence(), nowMillis, prices);

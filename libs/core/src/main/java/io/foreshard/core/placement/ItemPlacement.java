@@ -28,14 +28,17 @@ import java.util.Optional;
  */
 public final class ItemPlacement {
 
-    /** Upper bound of {@link #toBytes}: nine profiles of 168 floats, the virtual placements, sixteen comparisons, names. */
+    /** Upper bound of {@link #toBytes}: nine profiles of 168 floats, the virtual placements, sixteen comparisons, the timetable, names. */
     public static final int MAXIMUM_BYTES = 10 * 1024;
 
     private static final long DAY_MILLIS = 86_400_000;
 
     public static final long NEVER = Long.MIN_VALUE / 4;
 
-    private static final int VERSION = 8;
+    private static final int VERSION = 9;
+
+    /** The version of release 0.4. */
+    private static final int WITH_UNPACKED_PAUSES = 8;
 
     private static final int WITHOUT_COPIES = 7;
 
@@ -240,7 +243,7 @@ public final class ItemPlacement {
         if (released) {
             placement.readReleasedDecisions(in);
         } else {
-            placement.readDecisions(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
+            placement.readDecisions(in, version);
         }
         placement.dwell.readFrom(in);
         placement.learned.readFrom(in, released);
@@ -252,13 +255,17 @@ public final class ItemPlacement {
         return placement;
     }
 
-    private void readDecisions(DataInput in, StoredRules rules) throws IOException {
-        virtual.readFrom(in, rules);
+    private void readDecisions(DataInput in, int version) throws IOException {
+        virtual.readFrom(in, version > WITH_FOURTEEN_RULES ? StoredRules.CURRENT : StoredRules.FOURTEEN);
         run.readFrom(in);
         score = in.readDouble();
         moves.readFrom(in, false);
         price.readFrom(in);
-        timetable.readFrom(in);
+        if (version > WITH_UNPACKED_PAUSES) {
+            timetable.readFrom(in);
+        } else {
+            timetable.readUnpacked(in);
+        }
         reasons.readFrom(in);
         lookAgainMillis = in.readLong();
     }

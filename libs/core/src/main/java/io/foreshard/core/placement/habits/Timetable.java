@@ -10,107 +10,128 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the pauses after which an item has regularly changed its region: on each of the last three days, or in each of the last two weeks.
+ * Expects the changes of region that an item makes every day, or on certain days of the week.
  *
  * <p>The forecast counts accesses per hour, and needs many weeks to separate a commuter's days from the chance in its sessions. The order of regions around a
- * pause repeats much sooner. During such a pause a move costs nobody anything, so it need not be timed exactly. Not thread-safe.
+ * pause repeats much sooner, and shows the time of a change to the minute. Each recent change is therefore a guess for the coming days. Its {@link Precedents}
+ * are the like changes on earlier days, {@link HabitCalendar} decides whether it is due, and {@link HabitTiming} when to move. Not thread-safe.
  */
 public final class Timetable {
 
-    private static final int MAX_PAUSES = 16;
+    static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** The pauses must have this much in common. After a shorter one, the old region too often comes once more. */
-    private static final long MIN_PAUSE_MILLIS = Duration.ofHours(4).toMillis();
+    /** A change is guessed to come again after these numbers of days. The longer ones bridge a holiday. */
+    private static final int[] REPEAT_DAYS = {1, 7, 14, 21, 28};
 
-    /** The move comes after this share of the pause. Coming late loses one access, while coming early may lose two moves. */
+    /** The planner looks at an item that two regions use again within this time. */
+    private static final long HORIZON_MILLIS = 2 * DAY_MILLIS;
+
+    /** A guess stays one for this long after its end, because the change that it repeats may have been an early one. */
+    private static final long OVERDUE_MILLIS = Duration.ofHours(3).toMillis();
+
+    /** The move comes after this share of the pause. Coming late loses one access, while coming early loses two moves. */
     private static final double DEPARTURE_SHARE = 0.75;
 
-    private static final List<Period> PERIODS = List.of(
-            new Period(Duration.ofDays(1).toMillis(), 3),
-            new Period(Duration.ofDays(7).toMillis(), 2));
-
-    /** The oldest comes first. */
-    private final List<Pause> pauses = new ArrayList<>();
-
-    private record Period(long millis, int repeats) {}
+    private final PauseLog log = new PauseLog();
 
     /** A time without accesses, between the last one from one region and the first one from another. */
     public record Pause(int from, int to, long beginMillis, long endMillis) {
 
         public long departureMillis() {
-            return beginMillis + Math.round(DEPARTURE_SHARE * (endMillis - beginMillis));
+            return beginMillis + Math.round(DEPARTURE_SHARE * lengthMillis());
         }
 
-        private Pause later(long millis) {
+        long lengthMillis() {
+            return endMillis - beginMillis;
+        }
+
+        Pause later(long millis) {
             return new Pause(from, to, beginMillis + millis, endMillis + millis);
         }
 
-        private Optional<Pause> commonWith(Pause other) {
-            Pause common =
-                    new Pause(from, to, Math.max(beginMillis, other.beginMillis), Math.min(endMillis, other.endMillis));
-            return Optional.of(common).filter(pause -> from == other.from && to == other.to && pause.isLong());
+        boolean contains(long millis) {
+            return beginMillis <= millis && millis < endMillis;
         }
 
-        private boolean isLong() {
-            return endMillis - beginMillis >= MIN_PAUSE_MILLIS;
+        boolean hasRegionsOf(Pause other) {
+            return from == other.from && to == other.to;
         }
     }
 
+    /** Pauses must be added in the order of their times. */
     public void add(Pause pause) {
-        if (pause.from() != pause.to() && pause.isLong()) {
-            pauses.add(pause);
-            if (pauses.size() > MAX_PAUSES) {
-                pauses.remove(0);
+        if (pause.from() != pause.to()) {
+            log.add(pause);
+        }
+    }
+
+    /**
+     * Returns the next pause after which accesses are expected to leave a region within about two days, among those that are not over and whose departure
+     * follows the latest access.
+     */
+    public Optional<Pause> next(int from, long lastAccessMillis, long nowMillis) {
+        return first(guesses(from, nowMillis, HORIZON_MILLIS), lastAccessMillis, nowMillis);
+    }
+
+    /** Does the same as {@link #next} for a whole week, which takes longer. */
+    public Optional<Pause> nextInWeek(int from, long lastAccessMillis, long nowMillis) {
+        return first(guesses(from, nowMillis, HabitCalendar.WEEK_DAYS * DAY_MILLIS), lastAccessMillis, nowMillis);
+    }
+
+    private Optional<Pause> first(List<Pause> guesses, long lastAccessMillis, long nowMillis) {
+        List<Pause> expected = new ArrayList<>(0);
+        while (!guesses.isEmpty()) {
+            Precedents precedents = new Precedents(guesses.remove(0), log);
+            guesses.removeIf(precedents::includes);
+            Optional<Pause> coming = expect(precedents)
+                    .filter(pause -> pause.departureMillis() > lastAccessMillis && pause.endMillis() > nowMillis);
+            if (coming.isPresent()) {
+                expected.add(coming.get());
+                guesses.removeIf(later -> later.beginMillis() > coming.get().endMillis());
             }
         }
+        return expected.stream().min(Comparator.comparingLong(Pause::departureMillis));
     }
 
-    /** Returns the next expected pause after which accesses leave a region, among those that are not over and whose departure follows the latest access. */
-    public Optional<Pause> next(int from, long lastAccessMillis, long nowMillis) {
-        List<Pause> expected = new ArrayList<>(0);
-        for (Period period : PERIODS) {
-            for (Pause latest : pauses) {
-                if (latest.from() == from && latest.endMillis() + period.millis() > nowMillis) {
-                    repeated(latest, period).ifPresent(expected::add);
+    /** The repetitions of the latest changes come first, and stand for the older ones of the same habit. */
+    private List<Pause> guesses(int from, long nowMillis, long horizonMillis) {
+        List<Pause> guesses = new ArrayList<>(0);
+        for (int days : REPEAT_DAYS) {
+            long then = nowMillis - days * DAY_MILLIS;
+            for (Pause pause : log.endingBetween(then - OVERDUE_MILLIS, then + horizonMillis)) {
+                if (pause.from() == from) {
+                    guesses.add(pause.later(days * DAY_MILLIS));
                 }
             }
         }
-        return expected.stream()
-                .filter(pause -> pause.departureMillis() > lastAccessMillis && pause.endMillis() > nowMillis)
-                .min(Comparator.comparingLong(Pause::departureMillis));
+        return guesses;
     }
 
-    /** Returns what a pause has in common with its like in the periods before, one period later. */
-    private Optional<Pause> repeated(Pause latest, Period period) {
-        Optional<Pause> common = Optional.of(latest.later(period.millis()));
-        for (int back = 2; back <= period.repeats(); back++) {
-            long shift = back * period.millis();
-            common = common.flatMap(sofar -> pauses.stream()
-                    .filter(earlier -> earlier.endMillis() < latest.endMillis())
-                    .flatMap(earlier -> sofar.commonWith(earlier.later(shift)).stream())
-                    .findFirst());
-        }
-        return common;
+    private static Optional<Pause> expect(Precedents precedents) {
+        return precedents.calendar().isDue()
+                ? HabitTiming.of(precedents.all())
+                        .filter(timing -> !precedents.mayBeChance(timing))
+                        .map(HabitTiming::window)
+                : Optional.empty();
     }
 
     /** An index is given to another region. */
     public void forget(int region) {
-        pauses.removeIf(pause -> pause.from() == region || pause.to() == region);
+        log.forget(region);
     }
 
     public void writeTo(DataOutput out) throws IOException {
-        out.writeByte(pauses.size());
-        for (Pause pause : pauses) {
-            out.writeByte(pause.from());
-            out.writeByte(pause.to());
-            out.writeLong(pause.beginMillis());
-            out.writeLong(pause.endMillis());
-        }
+        log.writeTo(out);
     }
 
     public void readFrom(DataInput in) throws IOException {
+        log.readFrom(in);
+    }
+
+    /** Reads the format of the releases 0.3 and 0.4. */
+    public void readUnpacked(DataInput in) throws IOException {
         for (int left = in.readUnsignedByte(); left > 0; left--) {
-            pauses.add(new Pause(in.readUnsignedByte(), in.readUnsignedByte(), in.readLong(), in.readLong()));
+            add(new Pause(in.readUnsignedByte(), in.readUnsignedByte(), in.readLong(), in.readLong()));
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.foreshard.core.placement.habits;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.core.placement.StateBytes;
 import io.foreshard.core.placement.habits.Timetable.Pause;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TimetableTest {
@@ -46,10 +50,89 @@ class TimetableTest {
     }
 
     @Test
-    void pausesWithLittleInCommonAreNoHabit() {
+    void pausesWithNothingInCommonAreNoHabit() {
         leave(0, 0, 8);
-        leave(7, 5, 13);
+        leave(7, 9, 17);
         assertEquals(Optional.empty(), timetable.next(HOME, at(13, 0), at(13, 0)));
+    }
+
+    private byte[] stored() {
+        return StateBytes.pack(1, timetable::writeTo);
+    }
+
+    @Test
+    void aPauseOfSecondsCanBeAHabit() {
+        for (int day = 0; day < 3; day++) {
+            timetable.add(new Pause(HOME, OFFICE, at(day, 8), at(day, 8) + 20_000));
+        }
+        assertEquals(
+                at(3, 8) + 15_000,
+                timetable.next(HOME, at(3, 0), at(3, 0)).orElseThrow().departureMillis());
+    }
+
+    @Test
+    void anHourInWhichTwoRegionsShareTheItemLeavesNoTrace() {
+        leave(0, 2, 10);
+        byte[] before = stored();
+        for (long millis = at(0, 12); millis < at(0, 13); millis += 200) {
+            timetable.add(new Pause(OFFICE, HOME, millis, millis + 100));
+            timetable.add(new Pause(HOME, OFFICE, millis + 100, millis + 200));
+        }
+        assertArrayEquals(before, stored());
+    }
+
+    /** Six sessions per day come from either region at random. */
+    @Test
+    void randomChangesAreHardlyEverExpected() {
+        Random random = new Random(1);
+        int region = HOME;
+        long last = 0;
+        int moves = 0;
+        for (int session = 0; session < 2000; session++) {
+            long now = last + Math.round(random.nextExponential() * at(0, 4));
+            moves += timetable
+                            .next(region, last, last)
+                            .filter(pause -> pause.departureMillis() < now)
+                            .isPresent()
+                    ? 1
+                    : 0;
+            int next = random.nextInt(2);
+            timetable.add(new Pause(region, next, last, now));
+            region = next;
+            last = now;
+        }
+        assertTrue(moves <= 40, moves + " moves ahead");
+        assertTrue(stored().length <= 800, stored().length + " bytes");
+    }
+
+    /** Release 0.4 stored the same single zero after the version. */
+    @Test
+    void anItemThatNeverChangesItsRegionStoresOneByte() {
+        timetable.add(new Pause(HOME, HOME, at(0, 1), at(0, 9)));
+        assertArrayEquals(new byte[] {1, 0}, stored());
+    }
+
+    @Test
+    void aHabitOfAnEarlierReleaseIsReadAndSurvivesPacking() {
+        byte[] released = StateBytes.pack(1, out -> {
+            out.writeByte(2);
+            for (int day : new int[] {20_000, 20_007}) {
+                out.writeByte(7);
+                out.writeByte(OFFICE);
+                out.writeLong(at(day, 2) + 123);
+                out.writeLong(at(day, 10) + 456);
+            }
+        });
+        byte[] packed = StateBytes.unpack(released, "timetable", 1, 1, (in, version) -> {
+            timetable.readUnpacked(in);
+            return stored();
+        });
+        Timetable read = StateBytes.unpack(packed, "timetable", 1, 1, (in, version) -> {
+            Timetable empty = new Timetable();
+            empty.readFrom(in);
+            return empty;
+        });
+        assertEquals(Optional.of(new Pause(7, OFFICE, at(20_014, 2), at(20_014, 10))), read.next(7, 0, at(20_013, 0)));
     }
 
     @Test
