@@ -15,6 +15,8 @@ import io.foreshard.schemas.MigrationState;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.PrefetchHint;
+import io.foreshard.schemas.RegionForecast;
+import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.KafkaServer;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -161,12 +164,30 @@ class PlannerIT {
             return; // an item would follow Europe's last run
         }
         for (ItemId item : items) {
-            topics.write(
-                    Topic.MOBILITY_SCORES,
-                    item.customerId(),
-                    RecordCodec.of(MobilityScore.class).encode(Turns.score(item, "us-east-1", 7, end)));
+            writeWithMeansInHeader(topics, Turns.score(item, "us-east-1", 7, end));
         }
         Thread.sleep(400);
+    }
+
+    /** The record's own windows are left empty, so there is no hint unless the header reaches the decision. */
+    private static void writeWithMeansInHeader(TestTopics topics, MobilityScore score) throws Exception {
+        List<Float> means = score.getForecasts().stream()
+                .flatMap(forecast -> forecast.getWindowMeans().stream())
+                .toList();
+        List<RegionForecast> empty = score.getForecasts().stream()
+                .map(forecast -> RegionForecast.newBuilder(forecast)
+                        .setWindowMeans(
+                                Collections.nCopies(forecast.getWindowMeans().size(), 0f))
+                        .build())
+                .toList();
+        topics.write(
+                Topic.MOBILITY_SCORES,
+                score.getCustomerId(),
+                RecordCodec.of(MobilityScore.class)
+                        .encode(MobilityScore.newBuilder(score)
+                                .setForecasts(empty)
+                                .build()),
+                Map.of(AlignedMeansHeader.NAME, AlignedMeansHeader.format(means).orElseThrow()));
     }
 
     private static MigrationRequest awaitRequest(TestTopics.Tail<MigrationRequest> requests, ItemId item, String target)

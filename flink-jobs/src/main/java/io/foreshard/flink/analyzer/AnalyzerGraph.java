@@ -13,8 +13,8 @@ import io.foreshard.flink.topics.RecordSink;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.LogCounts;
 import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
-import io.foreshard.flink.wire.RecordType;
 import io.foreshard.logs.AccessRecords;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
@@ -70,12 +70,12 @@ public final class AnalyzerGraph {
                 .setParallelism(received.getParallelism())
                 .uid("accesses");
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
-        SingleOutputStreamOperator<MobilityScore> scores = accesses.union(entries(map), signals(queries))
+        SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(entries(map), signals(queries))
                 .keyBy(Signal::customerId, Types.STRING)
                 .connect(ticks.union(rules(map), published(parameters)).broadcast(Directives.states()))
                 .process(
                         new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
-                        RecordType.ofRecord(MobilityScore.class))
+                        OutgoingCodec.typeOf(MobilityScore.class))
                 .name("item analysis")
                 .uid("item-analysis");
         SingleOutputStreamOperator<Outgoing<AccessAnomaly>> anomalies = scores.getSideOutput(ItemAnalysis.ANOMALIES)
@@ -99,7 +99,10 @@ public final class AnalyzerGraph {
     }
 
     private static void write(AnalyzerStreams results, JobWiring wiring) {
-        wiring.writeByCustomer(results.scores(), Topic.MOBILITY_SCORES, MobilityScore::getCustomerId);
+        wiring.write(
+                results.scores(),
+                RecordSink.byCustomer(MobilityScore.class, Topic.MOBILITY_SCORES, MobilityScore::getCustomerId),
+                score -> score);
         Queries.writeReports(results.reports(), wiring);
         wiring.writeByCustomer(results.runs(), Topic.ACCESS_RUNS, AccessRun::getCustomerId);
         RecordSink.Keying<RegionAlarm> byRegion = alarm -> RecordKeys.ofRegion(alarm.getRegion());

@@ -10,7 +10,7 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 
 /** What the analysis publishes, before the sinks. Immutable. */
 record AnalyzerStreams(
-        DataStream<MobilityScore> scores,
+        DataStream<Outgoing<MobilityScore>> scores,
         DataStream<AccessRun> runs,
         DataStream<Outgoing<AccessAnomaly>> anomalies,
         DataStream<RegionAlarm> alarms,

@@ -39,7 +39,7 @@ import org.apache.flink.util.OutputTag;
  * partitions, and is published again as soon as the true home is known.
  */
 @SuppressWarnings("NullAway.Init") // transient fields are set when Flink starts the function
-final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, Directive, MobilityScore>
+final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, Directive, Outgoing<MobilityScore>>
         implements CheckpointedFunction {
 
     static final OutputTag<AccessRun> RUNS = new OutputTag<>("runs", RecordType.ofRecord(AccessRun.class));
@@ -95,7 +95,8 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     }
 
     @Override
-    public void processElement(Signal signal, ReadOnlyContext context, Collector<MobilityScore> out) throws Exception {
+    public void processElement(Signal signal, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
+            throws Exception {
         CustomerVisit visit = visit(signal.customerId(), context, out);
         visit.closeWindows(); // of a customer whose timer is delayed, or who has none
         if (signal instanceof Signal.Accesses accesses) {
@@ -147,7 +148,8 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     }
 
     @Override
-    public void onTimer(long timestamp, OnTimerContext context, Collector<MobilityScore> out) throws Exception {
+    public void onTimer(long timestamp, OnTimerContext context, Collector<Outgoing<MobilityScore>> out)
+            throws Exception {
         CustomerVisit visit = visit(context.getCurrentKey(), context, out);
         visit.customer().timerFired();
         if (visit.moment().endOfTime()) {
@@ -160,7 +162,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     }
 
     @Override
-    public void processBroadcastElement(Directive directive, Context context, Collector<MobilityScore> out)
+    public void processBroadcastElement(Directive directive, Context context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
         DefaultRule before = directives.rule();
         if (directive instanceof Directive.Rule rule && directives.take(rule.change())) {
@@ -178,7 +180,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
      * Not every customer has a timer: those in a savepoint of release 0.1 have none that a function can read, and new parameters make items due before
      * their customer's timer. So after a start all customers are visited at each window's end until each has one.
      */
-    private void closeWindowsWithoutTimer(Context context, Collector<MobilityScore> out) throws Exception {
+    private void closeWindowsWithoutTimer(Context context, Collector<Outgoing<MobilityScore>> out) throws Exception {
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
         long windowEnd = evaluation.endOfOpenWindow(moment);
         if (!moment.watermarkKnown() || windowEnd <= searchedUpTo) {
@@ -200,13 +202,13 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     }
 
     /** Visits every customer. Flink allows no timers to be set during this visit. */
-    private void forEachCustomer(Context context, Collector<MobilityScore> out, Work work) throws Exception {
+    private void forEachCustomer(Context context, Collector<Outgoing<MobilityScore>> out, Work work) throws Exception {
         Results results = new Results(out, context::output, metrics);
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
         context.applyToKeyedState(Customer.AGENDA, (customerId, agenda) -> work.on(visit(customerId, moment, results)));
     }
 
-    private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<MobilityScore> out)
+    private CustomerVisit visit(String customerId, ReadOnlyContext context, Collector<Outgoing<MobilityScore>> out)
             throws Exception {
         Moment moment = moment(context.currentWatermark(), context.currentProcessingTime());
         return visit(customerId, moment, new Results(out, context::output, metrics));

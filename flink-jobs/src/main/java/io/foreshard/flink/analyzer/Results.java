@@ -6,13 +6,16 @@ import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.EvidenceHeader;
+import java.util.List;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.util.Collector;
 import org.apache.flink.util.OutputTag;
 
 /** Sends what was found out, and counts it. */
-record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetrics metrics) implements ItemResults {
+record Results(Collector<Outgoing<MobilityScore>> scores, SideOutputs others, AnalyzerMetrics metrics)
+        implements ItemResults {
 
     /** Of Flink's contexts, which have no common type. */
     @FunctionalInterface
@@ -36,9 +39,12 @@ record Results(Collector<MobilityScore> scores, SideOutputs others, AnalyzerMetr
     }
 
     @Override
-    public void score(MobilityScore score) {
+    public void score(MobilityScore score, List<Float> alignedMeans) {
         metrics.scores.inc();
-        scores.collect(score);
+        Outgoing<MobilityScore> bare = Outgoing.of(score);
+        scores.collect(AlignedMeansHeader.format(alignedMeans)
+                .map(text -> bare.withHeader(AlignedMeansHeader.NAME, text))
+                .orElse(bare));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.PreviousRun;
 import io.foreshard.schemas.RegionAnswers;
 import io.foreshard.schemas.ScoreTrigger;
+import io.foreshard.schemas.codec.AlignedMeansHeader;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +31,12 @@ final class Observations {
     private Observations() {}
 
     /** @throws IllegalArgumentException if it cannot be planned with */
-    static ScoreObservation of(MobilityScore score) {
+    static ScoreObservation of(MobilityScore score, Map<String, String> headers) {
         if (score.getWindowMillis() <= 0) {
             throw new IllegalArgumentException("windowMillis " + score.getWindowMillis() + ": expected above 0");
         }
-        List<RegionForecast> forecasts = AnalyzerRecords.forecastsOf(score);
+        List<Float> alignedMeans = AlignedMeansHeader.parse(headers.getOrDefault(AlignedMeansHeader.NAME, ""));
+        List<RegionForecast> forecasts = AnalyzerRecords.forecastsOf(score, alignedMeans);
         forecasts.forEach(Observations::requireUsable);
         return new ScoreObservation(
                 Instant.ofEpochMilli(score.getWindowEnd()),

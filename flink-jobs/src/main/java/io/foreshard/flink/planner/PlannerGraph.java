@@ -3,17 +3,22 @@ package io.foreshard.flink.planner;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSource;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.Topic;
 import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.functions.FlatMapFunction;
+import org.apache.flink.api.common.functions.MapFunction;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -73,7 +78,7 @@ public final class PlannerGraph {
         DataStream<PlannerRecord> demands = policies.union(wrapped(values(PlannerSources.statuses()), "statuses"));
         DataStream<PlannerRecord> records = timed(values(PlannerSources.runs()), "runs")
                 .union(
-                        timed(values(PlannerSources.scores()), "scores"),
+                        scores(),
                         timed(values(PlannerSources.anomalies()), "anomalies"),
                         timed(itemChanges(), "shard map"),
                         timed(migrations, "migrations"),
@@ -117,32 +122,50 @@ public final class PlannerGraph {
                 .uid("shard-map-items");
     }
 
-    /** The records of a topic; tombstones add nothing to the records before them. */
+    private DataStream<PlannerRecord> scores() {
+        DataStream<Outgoing<MobilityScore>> scores =
+                values(PlannerSources.scores(), Received::forwarded, OutgoingCodec.typeOf(MobilityScore.class));
+        return withEventTime(wrapped(scores, PlannerRecord::withHeaders, "scores"), "scores");
+    }
+
     private <T extends SpecificRecord> SingleOutputStreamOperator<T> values(RecordSource<T> source) {
+        return values(source, Received::value, RecordType.ofRecord(source.type()));
+    }
+
+    /** The records of a topic; tombstones add nothing to the records before them. */
+    private <T extends SpecificRecord, V> SingleOutputStreamOperator<V> values(
+            RecordSource<T> source, MapFunction<Received<T>, V> unpacking, TypeInformation<V> type) {
         SingleOutputStreamOperator<Received<T>> received = wiring.read(source);
-        FlatMapFunction<Received<T>, T> value = (record, out) -> {
+        FlatMapFunction<Received<T>, V> value = (record, out) -> {
             if (!record.tombstone()) {
-                out.collect(record.value());
+                out.collect(unpacking.map(record));
             }
         };
-        return received.flatMap(value)
-                .returns(RecordType.ofRecord(source.type()))
+        return received.flatMap(value, type)
                 .name(source.topic().topicName() + ": values")
                 .setParallelism(received.getParallelism())
                 .uid("values-" + source.topic().topicName());
     }
 
+    private static <T extends SpecificRecord> DataStream<PlannerRecord> wrapped(DataStream<T> records, String name) {
+        return wrapped(records, PlannerRecord::of, name);
+    }
+
     /** Parallelism stays the source's everywhere before the key, so that a customer's records stay in order. */
-    private static DataStream<PlannerRecord> wrapped(DataStream<? extends SpecificRecord> records, String name) {
-        return records.map(PlannerRecord::of, PlannerRecordCodec.TYPE)
+    private static <T> DataStream<PlannerRecord> wrapped(
+            DataStream<T> records, MapFunction<T, PlannerRecord> wrapping, String name) {
+        return records.map(wrapping, PlannerRecordCodec.TYPE)
                 .name(name)
                 .setParallelism(records.getParallelism())
                 .uid("planner-" + name.replace(' ', '-'));
     }
 
     private DataStream<PlannerRecord> timed(DataStream<? extends SpecificRecord> records, String name) {
-        return wrapped(records, name)
-                .assignTimestampsAndWatermarks(PlannerTime.strategy(time))
+        return withEventTime(wrapped(records, name), name);
+    }
+
+    private DataStream<PlannerRecord> withEventTime(DataStream<PlannerRecord> records, String name) {
+        return records.assignTimestampsAndWatermarks(PlannerTime.strategy(time))
                 .name(name + ": event time")
                 .setParallelism(records.getParallelism())
                 .uid("time-" + name.replace(' ', '-'));

@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
-import io.foreshard.flink.wire.RecordType;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import io.foreshard.schemas.AccessAnomaly;
@@ -14,11 +15,10 @@ import io.foreshard.schemas.ShardMapChange;
 import java.io.IOException;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
-import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
-/** {@link PlannerRecord} between operators: its kind, then the record as Avro. */
+/** {@link PlannerRecord} between operators: its kind, then its headers and the record as {@link OutgoingCodec} writes them. */
 record PlannerRecordCodec() implements ValueCodec<PlannerRecord> {
 
     static final ValueType<PlannerRecord> TYPE = ValueType.of(PlannerRecord.class, new PlannerRecordCodec());
@@ -35,19 +35,19 @@ record PlannerRecordCodec() implements ValueCodec<PlannerRecord> {
             CustomerQuery.class);
 
     @SuppressWarnings("unchecked") // each is used for its own kind only
-    private static final List<TypeSerializer<SpecificRecord>> SERIALIZERS = KINDS.stream()
-            .map(kind -> RecordType.ofRecord((Class<SpecificRecord>) kind).serializer())
+    private static final List<OutgoingCodec<SpecificRecord>> CODECS = KINDS.stream()
+            .map(kind -> new OutgoingCodec<>((Class<SpecificRecord>) kind))
             .toList();
 
     @Override
     public void write(PlannerRecord record, DataOutputView out) throws IOException {
         int kind = KINDS.indexOf(record.value().getClass());
         out.writeByte(kind);
-        SERIALIZERS.get(kind).serialize(record.value(), out);
+        CODECS.get(kind).write(new Outgoing<>(record.value(), record.headers()), out);
     }
 
     @Override
     public PlannerRecord read(DataInputView in) throws IOException {
-        return PlannerRecord.of(SERIALIZERS.get(in.readUnsignedByte()).deserialize(in));
+        return PlannerRecord.withHeaders(CODECS.get(in.readUnsignedByte()).read(in));
     }
 }

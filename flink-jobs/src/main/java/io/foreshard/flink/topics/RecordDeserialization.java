@@ -8,6 +8,7 @@ import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Received;
 import io.foreshard.flink.wire.ReceivedCodec;
 import io.foreshard.flink.wire.ValueType;
+import io.foreshard.schemas.codec.AlignedMeansHeader;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.SchemaDirectory;
@@ -93,7 +94,8 @@ public final class RecordDeserialization<T extends SpecificRecord>
                                 kafka.key(),
                                 decoded.orElseThrow(),
                                 TimeToLiveHeader.read(kafka.headers()),
-                                CopyHeader.read(kafka.headers())),
+                                CopyHeader.read(kafka.headers()),
+                                AlignedMeansHeader.read(kafka.headers()).orElse(null)),
                         accepted ? null : kafka.value(),
                         null,
                         regionOrNull));

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A record on its way to a topic, with its Kafka headers. Headers carry the facts for which a released schema has no field. Immutable.
+ * A record on its way to a topic or an operator, with its Kafka headers. Headers carry the facts for which a released schema has no field. Immutable.
  *
  * @param headers the text of each header, by name
  */

@@ -20,7 +20,7 @@ public final class OutgoingCodec<T extends SpecificRecord> implements ValueCodec
 
     private final RecordTypeSerializer<T> records;
 
-    private OutgoingCodec(Class<T> type) {
+    public OutgoingCodec(Class<T> type) {
         this.records = new RecordTypeSerializer<>(type);
     }
 

@@ -32,6 +32,11 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         WireBytes.writeNullable(received.keyOrNull(), out);
         out.writeLong(received.timeToLiveMillis());
         out.writeUTF(received.copy().name());
+        String alignedMeans = received.alignedMeansOrNull();
+        out.writeBoolean(alignedMeans != null);
+        if (alignedMeans != null) {
+            out.writeUTF(alignedMeans);
+        }
         T value = received.valueOrNull();
         out.writeBoolean(value != null);
         if (value != null) {
@@ -45,7 +50,9 @@ public final class ReceivedCodec<T extends SpecificRecord> implements ValueCodec
         byte[] key = WireBytes.readNullable(in);
         long timeToLiveMillis = in.readLong();
         CopyHeader copy = CopyHeader.valueOf(in.readUTF());
-        return new Received<>(origin, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy);
+        String alignedMeans = in.readBoolean() ? in.readUTF() : null;
+        return new Received<>(
+                origin, key, in.readBoolean() ? records.deserialize(in) : null, timeToLiveMillis, copy, alignedMeans);
     }
 
     @Override

@@ -141,7 +141,7 @@ class AccessCountingHarnessTest {
             AccessEvent event =
                     new AccessEvent("anna", "lock", timeAndLife[0], EUROPE, Operation.WRITE, 0L, null, null);
             harness.processElement(new StreamRecord<>(new Received<>(
-                    new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE)));
+                    new Origin("access-logs", 3, offset++, 0), null, event, timeAndLife[1], CopyHeader.NONE, null)));
         }
         endBatch();
         assertEquals(0, ((Signal.Accesses) harness.extractOutputValues().get(0)).timeToLiveMillis());

@@ -7,8 +7,8 @@ import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.Received;
-import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
 import io.foreshard.schemas.AccessRun;
@@ -49,11 +49,12 @@ public final class AnalysisHarness implements AutoCloseable {
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
 
-    private final KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, MobilityScore> harness;
+    private final KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>> harness;
     private long offset;
 
     private AnalysisHarness(
-            KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, MobilityScore> harness, long offset) {
+            KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>> harness,
+            long offset) {
         this.harness = harness;
         this.offset = offset;
     }
@@ -95,7 +96,7 @@ public final class AnalysisHarness implements AutoCloseable {
     private static AnalysisHarness create(ForeshardConfiguration configuration, long offset, StateBackend state)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
-        var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, MobilityScore>(
+        var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>>(
                 new CoBroadcastWithKeyedOperator<>(
                         new ItemAnalysis(given, HomeSource.of(configuration)), List.of(Directives.states())),
                 Signal::customerId,
@@ -105,7 +106,7 @@ public final class AnalysisHarness implements AutoCloseable {
                 1,
                 0);
         harness.setStateBackend(state);
-        harness.setup(RecordType.ofRecord(MobilityScore.class).createSerializer(new SerializerConfigImpl()));
+        harness.setup(OutgoingCodec.typeOf(MobilityScore.class).createSerializer(new SerializerConfigImpl()));
         return new AnalysisHarness(harness, offset);
     }
 
@@ -136,7 +137,7 @@ public final class AnalysisHarness implements AutoCloseable {
     /** An access as a sidecar logs it. */
     public AnalysisHarness access(AccessEvent event, CopyHeader copy) throws Exception {
         var received = new Received<>(
-                new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy);
+                new Origin("access-logs", 0, offset++, 0), null, event, TimeToLiveHeader.UNLIMITED, copy, null);
         harness.processElement1(new StreamRecord<>(new ItemAccesses(received, Long.MAX_VALUE).take()));
         return this;
     }
@@ -207,10 +208,11 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     public List<MobilityScore> scores() {
-        return harness.getOutput().stream()
-                .filter(StreamRecord.class::isInstance)
-                .map(record -> (MobilityScore) ((StreamRecord<?>) record).getValue())
-                .toList();
+        return scoresWithHeaders().stream().map(Outgoing::value).toList();
+    }
+
+    public List<Outgoing<MobilityScore>> scoresWithHeaders() {
+        return harness.extractOutputValues();
     }
 
     /** Returns the runs and then the scores that were published since the last call, and forgets them. */

@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,9 +32,9 @@ class AnalyzeAgreementTest {
     @ParameterizedTest
     @ValueSource(strings = {"alice", "bob", "carol", "desk"})
     void theCommandFindsTheScoresForecastsAndAnomaliesOfTheJob(String customer, @TempDir Path folder) throws Exception {
-        List<String> lines = Files.readAllLines(EXAMPLE).stream()
+        List<String> lines = endingOnTheHour(Files.readAllLines(EXAMPLE).stream()
                 .filter(line -> line.startsWith("time,") || line.contains(customer))
-                .toList();
+                .toList());
         Path configuration = folder.resolve("foreshard.yaml");
         TestConfiguration.document(folder, "127.0.0.1:9092").write(configuration);
         AnalyzedLog command =
@@ -47,6 +49,15 @@ class AnalyzeAgreementTest {
             requireEqual(job.anomalies(), command.rows("anomalies", customer));
             assertFalse(job.anomalies().isEmpty());
         }
+    }
+
+    /** The command's windows begin at the end of the log, and those of an explanation on the hour. So the last access is repeated at the next full hour. */
+    private static List<String> endingOnTheHour(List<String> lines) {
+        String[] timeAndRest = lines.get(lines.size() - 1).split(",", 2);
+        Instant hour =
+                Instant.parse(timeAndRest[0]).truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1));
+        return Stream.concat(lines.stream(), Stream.of(hour + "," + timeAndRest[1]))
+                .toList();
     }
 
     private static void sendLive(AnalysisHarness job, List<String> lines) throws Exception {

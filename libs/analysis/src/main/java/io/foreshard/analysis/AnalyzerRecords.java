@@ -26,6 +26,7 @@ import io.foreshard.schemas.ScoreTrigger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,19 @@ public final class AnalyzerRecords {
                 .setObserved(item.state().counts(first, OBSERVED_WINDOWS).entrySet().stream()
                         .map(counts -> new ObservedDemand(counts.getKey().name(), counts.getValue()))
                         .toList())
-                .setScore(assessment == null ? null : describedScore(item, assessment))
+                .setScore(assessment == null ? null : reportedScore(item, assessment))
                 .build();
+    }
+
+    /** A report shows the forecast beside the counts, so its first mean is that of the present window. */
+    private static MobilityScore reportedScore(ItemContext item, Assessment assessment) {
+        MobilityScore score = describedScore(item, assessment);
+        List<RegionForecast> aligned = IntStream.range(0, score.getForecasts().size())
+                .mapToObj(row -> RegionForecast.newBuilder(score.getForecasts().get(row))
+                        .setWindowMeans(assessment.forecasts().get(row).alignedMeans())
+                        .build())
+                .toList();
+        return MobilityScore.newBuilder(score).setForecasts(aligned).build();
     }
 
     /** Published scores name only the kind of a model, so that readers can group by it, unless {@code analyzer.forecastModel} asks for that model. */
@@ -116,6 +128,39 @@ public final class AnalyzerRecords {
                 .setModel("none")
                 .setAccesses(0)
                 .build();
+    }
+
+    /**
+     * Returns the aligned means of one region after the other. Most items are used only at home, and no move has to be timed for them, so their scores go
+     * without.
+     */
+    static List<Float> alignedMeans(Assessment assessment) {
+        if (assessment.forecasts().stream()
+                .allMatch(forecast -> forecast.region().equals(assessment.homeRegion()))) {
+            return List.of();
+        }
+        return assessment.forecasts().stream()
+                .flatMap(forecast -> forecast.alignedMeans().stream())
+                .toList();
+    }
+
+    /** Reads the forecasts of a score back, with its {@link #alignedMeans} if there is one for each of its windows. */
+    public static List<io.foreshard.core.forecast.RegionForecast> forecastsOf(
+            MobilityScore score, List<Float> alignedMeans) {
+        var forecasts = new ArrayList<>(forecastsOf(score));
+        int windows = forecasts.stream()
+                .mapToInt(forecast -> forecast.windowMeans().size())
+                .sum();
+        if (windows != alignedMeans.size()) {
+            return forecasts;
+        }
+        int from = 0;
+        for (int row = 0; row < forecasts.size(); row++) {
+            int until = from + forecasts.get(row).windowMeans().size();
+            forecasts.set(row, forecasts.get(row).withAlignedMeans(alignedMeans.subList(from, until)));
+            from = until;
+        }
+        return forecasts;
     }
 
     /** Reads the forecasts of a score back. */

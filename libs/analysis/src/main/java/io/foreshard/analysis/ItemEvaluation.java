@@ -73,7 +73,9 @@ public final class ItemEvaluation {
     public void onEnd(ItemContext item, long windowEndMillis) {
         topology.regionOf(item.home().partition())
                 .ifPresent(region -> item.results()
-                        .score(AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, windows)));
+                        .score(
+                                AnalyzerRecords.finalScore(item.id(), item.home(), region, windowEndMillis, windows),
+                                List.of()));
     }
 
     /** Counts accesses in the order in which they came, and publishes what they showed. */
@@ -239,7 +241,8 @@ public final class ItemEvaluation {
 
     private void score(ItemContext item, Outlook outlook, ScoreTrigger trigger, String cause, long windowEnd) {
         Assessment assessment = analyzer.assess(item.state(), outlook, topology, trigger);
-        item.results().score(AnalyzerRecords.score(item.id(), assessment, cause));
+        item.results()
+                .score(AnalyzerRecords.score(item.id(), assessment, cause), AnalyzerRecords.alignedMeans(assessment));
         item.tracked().published = LastScore.of(assessment, windowEnd);
     }
 

@@ -3,6 +3,7 @@ package io.foreshard.analysis;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.MobilityScore;
+import java.util.List;
 
 /** Takes what {@link ItemEvaluation} finds out. The job sends it to its topics and metrics, and {@code foreshard analyze} to its report. */
 public interface ItemResults {
@@ -22,7 +23,8 @@ public interface ItemResults {
     /** @param sinceMillis the start of the period that the anomaly's figures cover, for which the record has no field */
     void anomaly(AccessAnomaly anomaly, long sinceMillis);
 
-    void score(MobilityScore score);
+    /** @param alignedMeans see {@link AnalyzerRecords#alignedMeans}; the record has no field for them */
+    void score(MobilityScore score, List<Float> alignedMeans);
 
     /** Returns false if nobody reads the scores of accesses and windows, which are then not computed. That changes no other result. */
     default boolean wantsScores() {

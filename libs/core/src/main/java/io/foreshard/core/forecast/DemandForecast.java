@@ -12,16 +12,19 @@ public final class DemandForecast {
 
     private final String model;
     private final double[] means;
+    private final double[] alignedMeans;
     private final double sumVariance;
 
     /**
      * @param model the model's name
-     * @param means accesses expected in each window, oldest first, at least 0
+     * @param means accesses expected in each window's length from the forecast's time on, oldest first, at least 0
+     * @param alignedMeans the same for the windows in which accesses are counted, from the one that holds the forecast's time on
      * @param sumVariance of the sum of all counts
      */
-    public DemandForecast(String model, double[] means, double sumVariance) {
+    public DemandForecast(String model, double[] means, double[] alignedMeans, double sumVariance) {
         this.model = model;
         this.means = means.clone();
+        this.alignedMeans = alignedMeans.clone();
         this.sumVariance = sumVariance;
     }
 
@@ -31,6 +34,10 @@ public final class DemandForecast {
 
     public double[] means() {
         return means.clone();
+    }
+
+    public double[] alignedMeans() {
+        return alignedMeans.clone();
     }
 
     /** Adds the means, weighted, to others; returns their sum, not weighted. */

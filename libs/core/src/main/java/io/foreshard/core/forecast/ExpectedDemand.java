@@ -64,31 +64,38 @@ public final class ExpectedDemand {
     }
 
     /**
-     * What the forecasts of an item's regions say.
+     * Returns what the forecasts of an item's regions say, by their aligned means if all have them.
      *
      * @param startMillis event time from which on they forecast
      * @param windowMillis length of a window
      */
     public static ExpectedDemand of(long startMillis, long windowMillis, List<RegionForecast> forecasts) {
+        boolean aligned =
+                forecasts.stream().noneMatch(forecast -> forecast.alignedMeans().isEmpty());
         float[][] means = new float[forecasts.size()][];
         float[] uncertainties = new float[forecasts.size()];
         float[] weights = new float[forecasts.size()];
         for (int row = 0; row < means.length; row++) {
             RegionForecast forecast = forecasts.get(row);
-            means[row] = new float[forecast.windowMeans().size()];
-            for (int i = 0; i < means[row].length; i++) {
-                means[row][i] = forecast.windowMeans().get(i);
-            }
+            means[row] = toArray(aligned ? forecast.alignedMeans() : forecast.windowMeans());
             weights[row] = (float) forecast.accessWeight();
             uncertainties[row] = (float) uncertainty(forecast, means[row].length * windowMillis / HOUR_MILLIS);
         }
         return new ExpectedDemand(
-                startMillis,
+                aligned ? startMillis - Math.floorMod(startMillis, windowMillis) : startMillis,
                 windowMillis,
                 forecasts.stream().map(RegionForecast::region).toList(),
                 means,
                 uncertainties,
                 weights);
+    }
+
+    private static float[] toArray(List<Float> values) {
+        float[] array = new float[values.size()];
+        for (int i = 0; i < array.length; i++) {
+            array[i] = values.get(i);
+        }
+        return array;
     }
 
     /** From the width of its interval, less what chance alone explains. */

@@ -56,17 +56,19 @@ final class OpenForecast {
         }
         double[] wholes = fitted != null ? byFitted(fitted.means(steps())) : byLevel();
         forecaster.fadeIntoWeek(series, knownSince, wholes);
-        double[] means = shifted(wholes);
+        double[] means = means(wholes, passed);
         String label = series.closedWindows == 0 ? DemandModel.POPULATION : model.label();
-        return new DemandForecast(fitted != null ? fitted.model() : label, means, sumVariance(means));
+        return new DemandForecast(fitted != null ? fitted.model() : label, means, means(wholes, 0), sumVariance(means));
     }
 
     /** A model that was asked for gives the whole forecast and its variance, and is named with its order. */
     private DemandForecast byFittedAlone(SeriesForecaster fitted) {
         SeriesForecast forecast = fitted.forecast(steps());
+        double[] wholes = byFitted(forecast.means());
         return new DemandForecast(
                 fitted.describe(),
-                shifted(byFitted(forecast.means())),
+                means(wholes, passed),
+                means(wholes, 0),
                 forecast.sum(open, horizon).variance());
     }
 
@@ -97,12 +99,16 @@ final class OpenForecast {
         return wholes;
     }
 
-    /** Means of whole windows from the forecast's time on, which may lie inside one, shifted by recent errors. */
-    private double[] shifted(double[] wholes) {
+    /**
+     * Returns the means of the horizon, corrected by recent errors.
+     *
+     * @param offset the share of the present window that lies before the first of them
+     */
+    private double[] means(double[] wholes, double offset) {
         double surplus = surplus(wholes);
         double[] means = new double[horizon];
         for (int i = 0; i < horizon; i++) {
-            double mean = (1 - passed) * wholes[open + i] + passed * wholes[open + i + 1];
+            double mean = (1 - offset) * wholes[open + i] + offset * wholes[open + i + 1];
             means[i] = Math.max(0, mean + surplus);
             surplus *= SURPLUS_KEPT;
         }

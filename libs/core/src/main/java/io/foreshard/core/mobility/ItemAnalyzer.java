@@ -330,19 +330,23 @@ public final class ItemAnalyzer {
         double weight = demand.weight();
         double perHour = weight / horizonHours();
         PredictiveDistribution sum = demand.forecast().sum();
-        double[] means = demand.forecast().means();
-        List<Float> weighted = new ArrayList<>(means.length);
-        for (double mean : means) {
-            weighted.add((float) (weight * mean));
-        }
         return new RegionForecast(
                 demand.region(),
                 perHour * sum.mean(),
                 perHour * sum.quantile(0.025),
                 perHour * sum.quantile(0.975),
                 demand.forecast().model(),
-                weighted,
-                weight);
+                weighted(demand.forecast().means(), weight),
+                weight,
+                weighted(demand.forecast().alignedMeans(), weight));
+    }
+
+    private static List<Float> weighted(double[] means, double weight) {
+        List<Float> weighted = new ArrayList<>(means.length);
+        for (double mean : means) {
+            weighted.add((float) (weight * mean));
+        }
+        return weighted;
     }
 
     private DemandForecaster forecaster(Region region) {

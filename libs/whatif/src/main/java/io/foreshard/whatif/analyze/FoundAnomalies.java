@@ -54,7 +54,7 @@ final class FoundAnomalies implements ItemResults {
     }
 
     @Override
-    public void score(MobilityScore score) {}
+    public void score(MobilityScore score, List<Float> alignedMeans) {}
 
     @Override
     public void run(AccessRun run) {}

@@ -1,0 +1,142 @@
+package io.foreshard.flink.planner;
+
+import static io.foreshard.flink.TestConfiguration.AMERICA;
+import static io.foreshard.flink.TestConfiguration.ASIA;
+import static io.foreshard.flink.TestConfiguration.EUROPE;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.foreshard.core.Region;
+import io.foreshard.flink.analyzer.AnalysisHarness;
+import io.foreshard.flink.wire.Outgoing;
+import io.foreshard.schemas.MapScope;
+import io.foreshard.schemas.MobilityScore;
+import io.foreshard.schemas.QueryKind;
+import io.foreshard.schemas.codec.AlignedMeansHeader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.core.memory.DataInputDeserializer;
+import org.apache.flink.core.memory.DataOutputSerializer;
+import org.junit.jupiter.api.Test;
+
+/** A team works in America from 12 o'clock to midnight, and otherwise in Europe. The planner must learn that hour, whenever a score is made. */
+class AlignedForecastHarnessTest {
+
+    private static final long MINUTE = 60_000;
+    private static final long HOUR = 60 * MINUTE;
+    private static final int PER_HOUR = 6;
+    private static final long TODAY = AnalysisHarness.START + 8 * 24 * HOUR;
+    private static final long NOON = TODAY + 12 * HOUR;
+    private static final long NOW = TODAY + 3 * HOUR + 30 * MINUTE;
+
+    /** The weekly pattern is pulled a little towards the mean. */
+    private static final double TOLERANCE = 0.3;
+
+    @Test
+    void aShiftBeginsOnTheHourWhateverTheLatenessIs() throws Exception {
+        try (AnalysisHarness analyzer = trained()) {
+            Outgoing<MobilityScore> hourly = latest(analyzer);
+            long noon = NOON + 24 * HOUR;
+
+            assertEquals(30 * MINUTE, hourly.value().getWindowEnd() % HOUR);
+            assertEquals(0, americans(hourly, noon - HOUR), TOLERANCE);
+            assertEquals(PER_HOUR, americans(hourly, noon), TOLERANCE);
+        }
+    }
+
+    @Test
+    void aShiftBeginsOnTheHourWhenAnAccessCausesTheScore() throws Exception {
+        Outgoing<MobilityScore> score = causedByAnAccess();
+
+        assertEquals(0, americans(score, NOON - HOUR), TOLERANCE);
+        assertEquals(PER_HOUR, americans(score, NOON), TOLERANCE);
+    }
+
+    @Test
+    void withoutAUsableHeaderTheWindowsBeginAtTheTimeOfTheScoreAsInEarlierReleases() throws Exception {
+        MobilityScore score = causedByAnAccess().value();
+        List<Outgoing<MobilityScore>> records = new ArrayList<>(List.of(Outgoing.of(score)));
+        for (String text :
+                List.of("", "no Base64!", "AAAA", header(47, 1), header(3 * 48, -1), header(3 * 48, Float.NaN))) {
+            records.add(Outgoing.of(score).withHeader(AlignedMeansHeader.NAME, text));
+        }
+
+        assertEquals(NOW, score.getWindowEnd());
+        for (Outgoing<MobilityScore> record : records) {
+            assertEquals(0, americans(record, NOON - 90 * MINUTE), TOLERANCE);
+            assertEquals(PER_HOUR / 2.0, americans(record, NOON - 30 * MINUTE), TOLERANCE);
+            assertEquals(PER_HOUR, americans(record, NOON + 30 * MINUTE), TOLERANCE);
+        }
+    }
+
+    @Test
+    void anExplanationBeginsWithThePresentWindow() throws Exception {
+        try (AnalysisHarness analyzer = trained()) {
+            MobilityScore score = analyzer.clock(NOW)
+                    .ask(QueryKind.EXPLAIN, "team")
+                    .getDemands()
+                    .get(0)
+                    .getScore();
+            List<Float> fromThree = requireNonNull(score).getForecasts().stream()
+                    .filter(forecast -> forecast.getRegion().equals(AMERICA))
+                    .findFirst()
+                    .orElseThrow()
+                    .getWindowMeans();
+
+            assertEquals(0, fromThree.get(11 - 3), TOLERANCE);
+            assertEquals(PER_HOUR, fromThree.get(12 - 3), TOLERANCE);
+        }
+    }
+
+    @Test
+    void theScoreOfAnItemThatIsOnlyUsedAtHomeGetsNoLarger() throws Exception {
+        try (AnalysisHarness analyzer = AnalysisHarness.open(Map.of())) {
+            analyzer.map(MapScope.ITEM, "team", "doc", EUROPE + "-1", 1)
+                    .clock(NOW)
+                    .access("team", "doc", EUROPE, NOW);
+
+            assertEquals(Map.of(), latest(analyzer).headers());
+        }
+    }
+
+    private static String header(int count, float mean) {
+        return AlignedMeansHeader.format(Collections.nCopies(count, mean)).orElseThrow();
+    }
+
+    private static Outgoing<MobilityScore> causedByAnAccess() throws Exception {
+        try (AnalysisHarness analyzer = trained()) {
+            for (int access = 0; access < 20; access++) {
+                analyzer.clock(NOW).access("team", "doc", ASIA, NOW);
+            }
+            return latest(analyzer);
+        }
+    }
+
+    private static AnalysisHarness trained() throws Exception {
+        AnalysisHarness analyzer = AnalysisHarness.open(Map.of("analyzer.lateness", "30m"));
+        analyzer.map(MapScope.ITEM, "team", "doc", EUROPE + "-1", 1);
+        for (long now = AnalysisHarness.START; now < NOW; now += HOUR / PER_HOUR) {
+            analyzer.clock(now).watermark(now - 30 * MINUTE);
+            analyzer.access("team", "doc", now / HOUR % 24 < 12 ? EUROPE : AMERICA, now);
+        }
+        return analyzer;
+    }
+
+    private static Outgoing<MobilityScore> latest(AnalysisHarness analyzer) {
+        List<Outgoing<MobilityScore>> scores = analyzer.scoresWithHeaders();
+        return scores.get(scores.size() - 1);
+    }
+
+    /** Returns what the planner expects from America in the hour from a time on, after the score has passed between its operators. */
+    private static double americans(Outgoing<MobilityScore> score, long fromMillis) throws IOException {
+        DataOutputSerializer out = new DataOutputSerializer(1024);
+        new PlannerRecordCodec().write(PlannerRecord.withHeaders(score), out);
+        PlannerRecord record = new PlannerRecordCodec().read(new DataInputDeserializer(out.getCopyOfBuffer()));
+        return Observations.of((MobilityScore) record.value(), record.headers())
+                .demand()
+                .between(new Region(AMERICA), fromMillis, fromMillis + HOUR);
+    }
+}
