@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,6 +60,16 @@ class ThresholdPropertyTest {
 
         List<Region> targets() {
             return moves().stream().map(Move::target).toList();
+        }
+    }
+
+    @Test
+    void aNewItemGoesToItsUserByTheForecastAtAnyTimeOfTheHour() {
+        for (long offset = 0; offset < 60 * MINUTE; offset += 5_000) {
+            Traffic traffic = new Traffic(offset, 100);
+            traffic.now += offset;
+            traffic.pages(1, 1, 0).now += 9_000;
+            assertEquals(List.of(FAR), traffic.pages(14, 1, 1).targets(), "offset " + offset);
         }
     }
 

@@ -101,7 +101,7 @@ final class ThresholdDecider implements PlacementDecider {
                 retryLater(item, now);
                 lapse(item, outcome.target(), now);
             }
-            default -> lapse(item, outcome.target(), now);
+            case DROPPED -> lapse(item, outcome.target(), now);
         }
     }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever is asked for when, from where, and however moves end: what operators demand holds, for both kinds of rules. */
+/** Whatever is asked for when, from where, and however moves end: what operators demand holds, for all kinds of rules. */
 class PlacementPropertyTest {
 
     private static final List<Region> REGIONS = List.of(EU, US, AP);
@@ -58,10 +58,10 @@ class PlacementPropertyTest {
             }
         }
 
-        /** Accesses by habit with strays; moves commit, abort or are never heard of again. */
+        /** Long visits, and then accesses by habit with strays; moves commit, abort or are never heard of again. */
         void run(int days, Consumer<PlacementDecision> check) {
             Instant end = START.plus(Duration.ofDays(days));
-            Instant now = START;
+            Instant now = visitFromEachRegion(check);
             Instant nextScore = START;
             while (now.isBefore(end)) {
                 now = now.plus(Duration.ofMinutes(1 + random.nextInt(90)));
@@ -71,15 +71,32 @@ class PlacementPropertyTest {
                 }
                 int part = (int) (now.getEpochSecond() / 21_600 % 4);
                 Region from = REGIONS.get(random.nextInt(10) == 0 ? random.nextInt(3) : shifts.get(part));
-                for (PlacementDecision decision : fixture.access(from, now)) {
-                    check.accept(decision);
-                    if (decision instanceof Move move) {
-                        end(move, now);
-                    }
+                access(from, now, check);
+            }
+        }
+
+        /** Returns when the visits are over. */
+        private Instant visitFromEachRegion(Consumer<PlacementDecision> check) {
+            Instant now = START;
+            for (Region visitor : REGIONS) {
+                expectShifts(now, check);
+                for (int i = 0; i < 2 * BestRegion.VISIT_ACCESSES; i++) {
+                    now = now.plus(Duration.ofMinutes(10));
+                    access(visitor, now, check);
                 }
-                if (reload) {
-                    fixture.item = ItemPlacement.fromBytes(fixture.item.toBytes());
+            }
+            return now;
+        }
+
+        private void access(Region from, Instant now, Consumer<PlacementDecision> check) {
+            for (PlacementDecision decision : fixture.access(from, now)) {
+                check.accept(decision);
+                if (decision instanceof Move move) {
+                    end(move, now);
                 }
+            }
+            if (reload) {
+                fixture.item = ItemPlacement.fromBytes(fixture.item.toBytes());
             }
         }
 
