@@ -27,11 +27,12 @@ record HabitTiming(Pause window, int gain, List<Earlier> precedents) {
 
     private static final int MAX_PRECEDENTS = 28;
 
-    /** This many changes in a row at another time are a habit of their own. */
-    private static final int MIN_DEVIATIONS = 3;
+    /** So many changes in a row, whose pauses have this much in common, set a time of their own. The less they have in common, the likelier that is chance. */
+    private record Agreement(int periodDays, int changes, Duration common) {}
 
-    /** So few pauses can have less than this in common by chance. */
-    private static final long MIN_AGREEMENT_MILLIS = Duration.ofMinutes(30).toMillis();
+    private static final Agreement OWN_WEEKDAY = new Agreement(HabitCalendar.WEEK_DAYS, 3, Duration.ofMinutes(30));
+    private static final Agreement NEW_TIME = new Agreement(1, 3, Duration.ofMinutes(30));
+    private static final Agreement NEW_TIME_OF_SHORT_PAUSES = new Agreement(1, 6, Duration.ofSeconds(1));
 
     /** Logs carry UTC, but people live by clocks that change on the dates of Europe or of North America. Other dates look like a habit that changes its time. */
     private static final List<ZoneRules> SUMMER_TIMES = List.of(
@@ -40,9 +41,10 @@ record HabitTiming(Pause window, int gain, List<Earlier> precedents) {
     /** Goes by all precedents, unless the latest ones have left their time, or this day of the week has its own. There must be at least one. */
     static Optional<HabitTiming> of(List<Earlier> all) {
         HabitTiming usual = onBestClock(all.subList(0, Math.min(all.size(), MAX_PRECEDENTS)));
-        return usual.ofDeviations(HabitCalendar.WEEK_DAYS)
+        return usual.ofDeviations(OWN_WEEKDAY)
                 .filter(weekday -> !weekday.isOutdatedBy(usual.precedents))
-                .or(() -> usual.ofDeviations(1))
+                .or(() -> usual.ofDeviations(NEW_TIME))
+                .or(() -> usual.ofDeviations(NEW_TIME_OF_SHORT_PAUSES))
                 .or(() -> Optional.of(usual).filter(HabitTiming::pays));
     }
 
@@ -72,22 +74,22 @@ record HabitTiming(Pause window, int gain, List<Earlier> precedents) {
     }
 
     /** Returns the timing of the latest days or weeks alone, if they all agree with each other, and this timing does not serve them. */
-    private Optional<HabitTiming> ofDeviations(int periodDays) {
+    private Optional<HabitTiming> ofDeviations(Agreement needed) {
         List<Earlier> agreeing = new ArrayList<>();
         long begin = Long.MIN_VALUE;
         long end = Long.MAX_VALUE;
         for (Earlier earlier : precedents) {
-            if (earlier.ageDays() % periodDays == 0) {
+            if (earlier.ageDays() % needed.periodDays() == 0) {
                 begin = Math.max(begin, earlier.pause().beginMillis());
                 end = Math.min(end, earlier.pause().endMillis());
-                if (end - begin < MIN_AGREEMENT_MILLIS) {
+                if (end - begin < needed.common().toMillis()) {
                     break;
                 }
                 agreeing.add(earlier);
             }
         }
         boolean served = pays() && suitsMostOf(agreeing);
-        return served || agreeing.size() < MIN_DEVIATIONS ? Optional.empty() : Optional.of(best(agreeing));
+        return served || agreeing.size() < needed.changes() ? Optional.empty() : Optional.of(best(agreeing));
     }
 
     /** On the day after a clock has changed, nothing shows yet whether the item lives by it. The later time then wins the tie, because it risks no move. */

@@ -71,6 +71,17 @@ class TimetableTest {
     }
 
     @Test
+    void aShortPauseThatComesAnHourEarlierIsLearnedInSixDays() {
+        for (int day = 0; day < 26; day++) {
+            long begin = at(day, day < 20 ? 8 : 7);
+            timetable.add(new Pause(HOME, OFFICE, begin, begin + 60_000));
+        }
+        assertEquals(
+                at(26, 7),
+                timetable.next(HOME, at(26, 0), at(26, 0)).orElseThrow().beginMillis());
+    }
+
+    @Test
     void anHourInWhichTwoRegionsShareTheItemLeavesNoTrace() {
         leave(0, 2, 10);
         byte[] before = stored();
