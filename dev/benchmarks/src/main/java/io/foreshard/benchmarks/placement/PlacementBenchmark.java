@@ -16,6 +16,7 @@ import io.foreshard.whatif.Assumptions;
 import io.foreshard.whatif.Comparison;
 import io.foreshard.whatif.DailyHabit;
 import io.foreshard.whatif.RoundTrips;
+import io.foreshard.whatif.ServedArrivals;
 import io.foreshard.whatif.Tides;
 import io.foreshard.whatif.WhatIfResult;
 import java.io.IOException;
@@ -25,8 +26,10 @@ import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,13 +40,17 @@ import picocli.CommandLine.Option;
         description = {
             "Replays a trace of accesses through the analyzer and the planner, and compares the cost of remote "
                     + "accesses and moves with sixteen fixed rules and with the optimum, which knows the future.",
-            "The planner is shown with the default settings; without its threshold, cooldown and lead time; and with "
-                    + "each region's mean in place of the forecast, which shows what the forecast is worth.",
+            "The planner is shown with the default settings; without its threshold, cooldown and lead time; with "
+                    + "each region's mean in place of the forecast, which shows what the forecast is worth; and with the policy threshold.",
+            "An arrival is the first access after a change of region. It is served ahead if the data was moved there before it.",
             "Each item starts in the region of its first access; moves take no time."
         })
 public final class PlacementBenchmark extends BenchmarkCommand {
 
     private static final int DAYS = 42;
+    private static final String SHIPPED = "Foreshard";
+    private static final String MEANS = "Foreshard, means in place of forecasts";
+    private static final String THRESHOLD = "Foreshard with the policy threshold";
     private static final PlacementSettings DEFAULTS = SettingRecords.defaults(PlacementSettings.class);
 
     @Option(
@@ -117,60 +124,70 @@ public final class PlacementBenchmark extends BenchmarkCommand {
             progress.log("%s", log.skipped());
         }
         Topology topology = RoundTrips.read(roundTrips, log.regions());
-        Comparison comparison = new Comparison(log, topology, cost, assumptions, progress::log);
-        PlacementSettings shipped =
-                settings(cost, DEFAULTS.scoreHigh(), DEFAULTS.cooldown(), DEFAULTS.leadTime(), DEFAULTS.tickInterval());
-        String summary = planAndDescribe(comparison, shipped);
-        List<Comparison.Move> moves =
-                comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
-        if (decisions != null) {
-            write(moves, decisions);
-        }
-        comparison.plan("Foreshard, means in place of forecasts", shipped, PlacementBenchmark::mean);
-        WhatIfResult result = comparison.result(trace == null ? "generated, seed " + seed : trace.toString(), true);
-        result.print(console().getOut());
-        console().getOut().println(summary);
-        console().getOut().flush();
-        if (out != null) {
-            Report.writeJson(result, out);
-        }
+        compare(log, new Comparison(log, topology, cost, assumptions, progress::log));
     }
 
     private AccessLog generate() {
         return habit == null ? Tides.generate(seed, DAYS, customers, 1) : habit.generate(seed, DAYS, customers);
     }
 
-    private static String planAndDescribe(Comparison comparison, PlacementSettings settings) {
+    private void compare(AccessLog log, Comparison comparison) throws IOException {
+        PlacementSettings shipped = DEFAULTS.withMoveCost(cost);
+        TimedReplay replay = planTimed(comparison, shipped);
+        List<Comparison.Move> unhindered =
+                comparison.plan("Foreshard without threshold, cooldown and lead time", settings(cost));
+        if (decisions != null) {
+            write(unhindered, decisions);
+        }
+        Map<String, ServedArrivals> served = new LinkedHashMap<>();
+        served.put(SHIPPED, ServedArrivals.of(log, replay.moves()));
+        served.put(MEANS, ServedArrivals.of(log, comparison.plan(MEANS, shipped, PlacementBenchmark::mean)));
+        String name = trace == null ? "generated, seed " + seed : trace.toString();
+        WhatIfResult result = comparison.result(name, true);
+        comparison.planThreshold(shipped);
+        WhatIfResult all = comparison.result(name, true);
+        report(all, replay, new PlacementFigures(result, PlacementFigures.named(THRESHOLD, all), served));
+    }
+
+    private void report(WhatIfResult all, TimedReplay replay, PlacementFigures figures) throws IOException {
+        PrintWriter text = console().getOut();
+        all.print(text);
+        text.printf(
+                Locale.ROOT,
+                "Foreshard made %,d of its %,d moves ahead of demand. Its replay took %.1f s of CPU time.%n%n",
+                replay.ahead(),
+                replay.moves().size(),
+                replay.cpuSeconds());
+        figures.printArrivals(text);
+        text.flush();
+        if (out != null) {
+            Report.writeJson(figures, out);
+        }
+    }
+
+    private record TimedReplay(List<Comparison.Move> moves, long ahead, double cpuSeconds) {}
+
+    private static TimedReplay planTimed(Comparison comparison, PlacementSettings settings) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long startNanos = threads.getCurrentThreadCpuTime();
-        List<Comparison.Move> moves = comparison.plan("Foreshard", settings);
+        List<Comparison.Move> moves = comparison.plan(SHIPPED, settings);
         double cpuSeconds = (threads.getCurrentThreadCpuTime() - startNanos) / 1e9;
-        return String.format(
-                Locale.ROOT,
-                "Foreshard made %,d of its %,d moves ahead of demand. Its replay took %.1f s of CPU time.",
-                comparison.countAhead(moves),
-                moves.size(),
-                cpuSeconds);
+        return new TimedReplay(moves, comparison.countAhead(moves), cpuSeconds);
     }
 
     /** The planner's defaults, but only costs hold a move back. */
     static PlacementSettings settings(double cost) {
-        return settings(cost, 0, Duration.ZERO, Duration.ZERO, Duration.ofHours(1));
-    }
-
-    private static PlacementSettings settings(
-            double cost, double scoreHigh, Duration cooldown, Duration leadTime, Duration tickInterval) {
         return new PlacementSettings(
                 DEFAULTS.rules(),
-                scoreHigh,
+                0,
                 DEFAULTS.benefitConfidence(),
                 cost,
                 DEFAULTS.moveCostPerMiB(),
-                cooldown,
-                leadTime,
+                Duration.ZERO,
+                Duration.ZERO,
                 DEFAULTS.requestDeadline(),
                 DEFAULTS.prefetchTimeToLive(),
-                tickInterval);
+                Duration.ofHours(1));
     }
 
     /** The same demand per hour, at any hour. */

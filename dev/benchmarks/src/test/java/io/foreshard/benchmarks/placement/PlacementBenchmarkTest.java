@@ -81,15 +81,26 @@ class PlacementBenchmarkTest {
         return lines.subList(1, lines.size());
     }
 
+    /** An item's last access of a tide comes 42 minutes before its first of the next. */
+    private static boolean liesInThePauseBeforeItsTide(String move) {
+        String[] fields = move.split(",", -1);
+        long firstAccess = START
+                + Integer.parseInt(fields[1].substring(1)) * 90_000L
+                + 7
+                + (fields[3].equals("us") ? 12 * HOUR : 0);
+        long early = Math.floorMod(firstAccess - Long.parseLong(fields[0]), 24 * HOUR);
+        return early > 0 && early < 42 * 60_000;
+    }
+
     @Test
     void tidesAreFollowedAheadAndStraysAreNot() throws IOException {
         List<String> moves = decisions(write("tides.csv", tides(28)));
         long ahead = moves.stream()
                 .filter(move -> Long.parseLong(move.split(",", -1)[0]) > START + 14 * 24 * HOUR)
-                .filter(move -> Long.parseLong(move.split(",", -1)[0]) % (12 * HOUR) == 0)
+                .filter(PlacementBenchmarkTest::liesInThePauseBeforeItsTide)
                 .count();
         // 8 items change twice a day for 14 days
-        assertTrue(ahead > 0.8 * 8 * 2 * 14, () -> ahead + " moves at the hour of change");
+        assertTrue(ahead > 0.8 * 8 * 2 * 14, () -> ahead + " moves in the pause before a change");
         // The planner starts by following every access, and learns from what that costs.
         assertTrue(
                 moves.stream()
@@ -136,6 +147,14 @@ class PlacementBenchmarkTest {
         assertEquals(1 + 2, costs.get("follow the last access"));
         assertEquals(3 + 2, costs.get("3 in a row"));
         assertTrue(printed.toString().contains("follow the last access"), printed::toString);
+        assertEquals(
+                "Foreshard with the policy threshold",
+                result.at("/threshold_placement/name").asText());
+        assertEquals(1, result.at("/served_ahead/Foreshard/all/arrivals").asInt());
+        assertTrue(result.at("/served_ahead/Foreshard/from_fourth_week/share").isNull());
+        assertTrue(
+                printed.toString().lines().anyMatch(line -> line.matches("Foreshard +0.0 % of 1 +no arrivals +1 +1")),
+                printed::toString);
     }
 
     /** On generated demand with learnable tides the forecast is worth a tenth at least. */
