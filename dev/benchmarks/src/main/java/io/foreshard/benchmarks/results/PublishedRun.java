@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +18,36 @@ record PublishedRun(String name, String command) {
     /** The real traces, which are not part of the project. */
     static final List<String> TRACES = List.of("gowalla", "foursquare", "aircraft", "tickets", "chat", "web-1995");
 
+    /** The shop's figures differ from run to run. With an odd number, the median is the figure of a real run. */
+    private static final int SHOP_RUNS = 5;
+
+    /** The price is that of the shop: three round trips per move, over 3.6 per page. */
+    private static final String TRAINS = "placement --trace TRACES/trains.csv.gz --cost 0.8";
+
     static List<PublishedRun> all() {
-        List<PublishedRun> runs = new ArrayList<>(List.of(
-                new PublishedRun("demo-tables", "scripts/demo --tables --run-folder WORK --json OUT"),
+        return Stream.of(ofShop(), ofSystem(), ofReplays())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns the names of a run and of its repetitions, which have the same command. */
+    static List<String> repetitionsOf(String name) {
+        List<PublishedRun> all = all();
+        return all.stream()
+                .filter(run -> all.contains(new PublishedRun(name, run.command())))
+                .map(PublishedRun::name)
+                .toList();
+    }
+
+    private static List<PublishedRun> ofShop() {
+        return IntStream.rangeClosed(1, SHOP_RUNS)
+                .mapToObj(number -> number == 1 ? "demo-tables" : "demo-tables-" + number)
+                .map(name -> new PublishedRun(name, "scripts/demo --tables --run-folder WORK --json OUT"))
+                .toList();
+    }
+
+    private static List<PublishedRun> ofSystem() {
+        return List.of(
                 new PublishedRun("demo-items", "scripts/demo --run-folder WORK --json OUT"),
                 bench("pause", "pause"),
                 bench("tables", "tables --rows 1000,20000 --moves 10"),
@@ -27,7 +55,11 @@ record PublishedRun(String name, String command) {
                 bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),
                 bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
                 bench("growth", "growth --customers 10000 --idle-seconds 5"),
-                new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT")));
+                new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT"));
+    }
+
+    private static List<PublishedRun> ofReplays() {
+        List<PublishedRun> runs = new ArrayList<>();
         for (String habit : List.of("commuters", "shifts")) {
             runs.add(bench(habit, "placement --customers 20 --habit " + habit));
             runs.add(bench(habit + "-late", "placement --customers 20 --log-delay 1h --habit " + habit));
@@ -38,6 +70,8 @@ record PublishedRun(String name, String command) {
             runs.add(bench("copies-5-" + trace, "prefetch --writes 5" + option));
             runs.add(bench("copies-25-" + trace, "prefetch --writes 25" + option));
         }
+        runs.add(bench("trains", TRAINS));
+        runs.add(bench("trains-late", TRAINS + " --log-delay 1h"));
         return runs;
     }
 

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  * <p>{@code {{RUN|POINTER|FORMAT}}} is the number at a JSON pointer of that run's result, and a fourth part points to a divisor. The format is the number of
  * decimals, which a percent sign may follow. {@code {{RUN}}} is the run's command, and {@code {{commit}}} and {@code {{machine}}} are those of all runs. A
  * line with the word TRACE is repeated for each real trace.
+ *
+ * <p>{@code {{median RUN|POINTER|FORMAT}}} is taken over a run and its repetitions, and so are {@code min}, {@code max} and {@code sum}.
+ * {@code {{runs by commit}}} gives a table's rows, each with a commit and the runs that it has measured.
  */
 record ResultPages(Path project) {
 
@@ -34,7 +39,10 @@ record ResultPages(Path project) {
     Map<Path, String> render() throws IOException {
         Map<String, JsonNode> runs = new HashMap<>();
         for (PublishedRun run : PublishedRun.all()) {
-            runs.put(run.name(), new ObjectMapper().readTree(Files.readString(folder().resolve(run.name() + ".json"))));
+            Path file = folder().resolve(run.name() + ".json");
+            if (Files.exists(file)) { // A template that needs a missing run names it.
+                runs.put(run.name(), new ObjectMapper().readTree(Files.readString(file)));
+            }
         }
         Path readme = project.resolve("README.md");
         Matcher section = README_SECTION.matcher(Files.readString(readme));
@@ -62,27 +70,71 @@ record ResultPages(Path project) {
     }
 
     private static String value(List<String> parts, Map<String, JsonNode> runs) {
-        JsonNode run = runs.get(parts.get(0));
+        String name = parts.get(0);
+        if (parts.size() > 1) {
+            return format(name.contains(" ") ? statistic(parts, runs) : figure(run(name, runs), parts), parts.get(2));
+        }
+        return switch (name) {
+            case "commit", "machine" -> String.join(" and ", namesBy(name, runs).keySet());
+            case "runs by commit" ->
+                namesBy("commit", runs).entrySet().stream()
+                        .map(commit -> "| " + commit.getKey() + " | " + commit.getValue() + " |")
+                        .collect(Collectors.joining("\n"));
+            default ->
+                run(name, runs)
+                        .required("command")
+                        .asText()
+                        .replace(" --run-folder WORK", "")
+                        .replace("OUT", "result.json");
+        };
+    }
+
+    /** Returns the names of the runs for each value of a field. */
+    private static Map<String, String> namesBy(String field, Map<String, JsonNode> runs) {
+        return runs.keySet().stream()
+                .sorted()
+                .collect(Collectors.groupingBy(
+                        name -> run(name, runs).required(field).asText(), TreeMap::new, Collectors.joining(", ")));
+    }
+
+    private static JsonNode run(String name, Map<String, JsonNode> runs) {
+        JsonNode run = runs.get(name);
         if (run == null) {
-            return runs.values().stream()
-                    .map(one -> one.required(parts.get(0)).asText())
-                    .distinct()
-                    .sorted()
-                    .collect(Collectors.joining(" and "));
+            throw new IllegalArgumentException("a template needs " + name + ".json; measure it with --only " + name);
         }
-        if (parts.size() == 1) {
-            return run.required("command")
-                    .asText()
-                    .replaceAll(" --run-folder WORK", "")
-                    .replace("OUT", "result.json");
+        return run;
+    }
+
+    private static double statistic(List<String> parts, Map<String, JsonNode> runs) {
+        String[] words = parts.get(0).split(" ", 2);
+        List<JsonNode> repetitions = PublishedRun.repetitionsOf(words[1]).stream()
+                .map(name -> run(name, runs))
+                .toList();
+        if (repetitions.stream().map(run -> run.path("commit")).distinct().count() != 1) {
+            throw new IllegalArgumentException(
+                    parts.get(0) + ": expected runs of one commit; measure them with --only '" + words[1] + ".*'");
         }
-        double figure = number(run, parts.get(1)) / (parts.size() > 3 ? number(run, parts.get(3)) : 1);
-        boolean isShare = parts.get(2).endsWith("%");
+        double[] sorted = repetitions.stream()
+                .mapToDouble(run -> figure(run, parts))
+                .sorted()
+                .toArray();
+        return switch (words[0]) {
+            case "min" -> sorted[0];
+            case "median" -> sorted[sorted.length / 2];
+            case "max" -> sorted[sorted.length - 1];
+            case "sum" -> Arrays.stream(sorted).sum();
+            default -> throw new IllegalArgumentException(parts.get(0) + ": expected min, median, max or sum");
+        };
+    }
+
+    private static double figure(JsonNode run, List<String> parts) {
+        return number(run, parts.get(1)) / (parts.size() > 3 ? number(run, parts.get(3)) : 1);
+    }
+
+    private static String format(double figure, String format) {
+        boolean isShare = format.endsWith("%");
         return String.format(
-                Locale.ROOT,
-                "%,." + parts.get(2).charAt(0) + "f%s",
-                isShare ? 100 * figure : figure,
-                isShare ? " %" : "");
+                Locale.ROOT, "%,." + format.charAt(0) + "f%s", isShare ? 100 * figure : figure, isShare ? " %" : "");
     }
 
     private static double number(JsonNode run, String pointer) {

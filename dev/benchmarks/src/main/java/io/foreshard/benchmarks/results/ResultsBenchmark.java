@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "results",
         description = {
             "Renews docs/design/benchmarks.md and the README's results, and keeps each run's JSON in docs/results.",
-            "It takes about half an hour, and needs the machine for itself."
+            "It takes about 45 minutes, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {
 

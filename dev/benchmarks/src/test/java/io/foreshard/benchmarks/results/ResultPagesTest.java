@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +23,39 @@ class ResultPagesTest {
                     Files.readString(page.getKey()),
                     "edit the templates in docs/results, and run scripts/bench results --only none");
         }
+    }
+
+    private static JsonNode run(String commit, int moves) throws IOException {
+        return new ObjectMapper().readTree("{\"commit\": \"" + commit + "\", \"result\": {\"moves\": " + moves + "}}");
+    }
+
+    @Test
+    void theShopsMedianAndRangeNeedAllFiveRunsOfOneCommit() throws IOException {
+        Map<String, JsonNode> runs = new HashMap<>(Map.of(
+                "demo-tables",
+                run("a", 9),
+                "demo-tables-2",
+                run("a", 7),
+                "demo-tables-3",
+                run("a", 30),
+                "demo-tables-4",
+                run("a", 2),
+                "demo-items",
+                run("a", 99)));
+        String template = "{{min R}} {{median R}} {{max R}} {{sum R}}".replace("R", "demo-tables|/moves|0");
+
+        assertThrows(IllegalArgumentException.class, () -> ResultPages.fill(template, runs));
+        runs.put("demo-tables-5", run("b", 4));
+        assertThrows(IllegalArgumentException.class, () -> ResultPages.fill(template, runs));
+        runs.put("demo-tables-5", run("a", 4));
+        assertEquals("2 7 30 52\n", ResultPages.fill(template, runs));
+    }
+
+    @Test
+    void eachRunIsListedWithTheCommitThatMeasuredIt() throws IOException {
+        Map<String, JsonNode> runs = Map.of("trains", run("b", 0), "pause", run("a", 0), "shifts", run("b", 0));
+
+        assertEquals("| a | pause |\n| b | shifts, trains |\n", ResultPages.fill("{{runs by commit}}", runs));
     }
 
     @Test
