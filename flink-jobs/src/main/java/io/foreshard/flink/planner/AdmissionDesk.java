@@ -1,9 +1,11 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.MigrationState;
+import io.foreshard.schemas.Verdict;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,11 +16,12 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Requests that wait for {@link Credits}: those with the highest benefit go first. Not thread-safe. */
+/** Requests that wait for {@link Credits}: confident ones go before those on probation, and then the highest benefit first. Not thread-safe. */
 final class AdmissionDesk {
 
     /** Name of the one limit that holds requests back, in metrics. */
@@ -36,9 +39,10 @@ final class AdmissionDesk {
     /** Refused since a partition was removed from the configuration after the decision. */
     static final String UNKNOWN_PARTITION = "UNKNOWN_PARTITION";
 
-    private static final Comparator<MigrationRequest> BY_BENEFIT = Comparator.comparingDouble(
-                    MigrationRequest::getBenefitMillis)
-            .reversed()
+    private static final Comparator<MigrationRequest> BY_RANK = Comparator.comparing(
+                    (MigrationRequest request) -> request.getVerdict() != Verdict.CONFIDENT)
+            .thenComparing(Comparator.comparingDouble(MigrationRequest::getBenefitMillis)
+                    .reversed())
             .thenComparing(MigrationRequest::getId);
 
     /**
@@ -58,7 +62,7 @@ final class AdmissionDesk {
     private final Map<String, MigrationRequest> waiting = new HashMap<>();
 
     /** The waiting requests are also kept in their order, since a full queue would otherwise be sorted five times per second. */
-    private final Set<MigrationRequest> ranked = new TreeSet<>(BY_BENEFIT);
+    private final Set<MigrationRequest> ranked = new TreeSet<>(BY_RANK);
 
     /** What is sent on, and what is refused. */
     record Outcome(List<MigrationRequest> admitted, List<MigrationEvent> refused) {}
@@ -71,13 +75,18 @@ final class AdmissionDesk {
                 .collect(Collectors.toSet());
     }
 
-    /** Adds a request, to be ranked by {@link #admit}; returns a refusal if it can never be admitted. */
+    /** Adds a request, to be ranked by {@link #admit}; returns a refusal if it can never be admitted, or that of the request whose place it takes. */
     List<MigrationEvent> offer(MigrationRequest request, Instant clock) {
         if (!knowsPartitions(request)) {
             return List.of(unknownPartition(request, clock));
         }
         enqueue(request);
-        return List.of();
+        Optional<MigrationRequest> confirmed =
+                Probation.confirmedBy(request.getId()).map(waiting::remove);
+        confirmed.ifPresent(ranked::remove);
+        return confirmed.stream()
+                .map(first -> refusal(first, Probation.CONFIRMED_EARLY, request.getId() + " takes its place", clock))
+                .toList();
     }
 
     private void enqueue(MigrationRequest request) {

@@ -81,7 +81,8 @@ final class Dispatch {
             return false;
         }
         metrics.movesDecided.inc();
-        MigrationRequest request = Requests.of(move, target.get(), group, now);
+        MigrationRequest request = Requests.of(Requests.idOf(move, item, now), move, target.get(), group, now);
+
         item.requested(request.getId(), move.benefit().meanMillis());
         requests.add(request);
         return true;

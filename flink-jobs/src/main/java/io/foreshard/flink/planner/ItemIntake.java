@@ -71,9 +71,11 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         return List.of();
     }
 
-    /** Every commit shows the item's size. Of the ends of migrations, only that of the request that the item waits for matters. */
+    /** A commit shows the item's size. Of the ends of migrations, only that of the request that the item waits for matters. */
     private void onMigration(PlannedItem item, MigrationEvent event, Instant now) {
-        if (event.getState() == MigrationState.COMMITTED && event.getBytes() > 0) {
+        // The bytes of a probation include every refresh of its shadow.
+        boolean showsSize = event.getBytes() > 0 && !event.getVerdict().equals(Verdict.PROBATION.name());
+        if (event.getState() == MigrationState.COMMITTED && showsSize) {
             decider.onCopied(item.placement(), event.getBytes());
         }
         Optional<MigrationOutcome.Kind> end = switch (event.getState()) {
@@ -85,7 +87,9 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         if (end.isEmpty() || !item.waitsFor(event.getMigrationId())) {
             return;
         }
-        item.answered();
+        if (!item.answered(event.getMigrationId(), event.getState())) {
+            return;
+        }
         topology.regionOf(new PartitionId(event.getTargetPartition()))
                 .ifPresent(region -> decider.onMigrationOutcome(
                         item.placement(), new MigrationOutcome(region, end.get(), now), now));

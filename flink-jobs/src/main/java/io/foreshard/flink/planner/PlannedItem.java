@@ -5,6 +5,7 @@ import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.ledger.StayBook;
 import io.foreshard.core.placement.ledger.WaitingBook;
 import io.foreshard.core.window.UnlockedStreams;
+import io.foreshard.schemas.MigrationState;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -39,7 +40,6 @@ final class PlannedItem {
     private static final int USUAL_BYTES = 2048;
     private static final long NO_TICK = Long.MAX_VALUE;
     private static final long NOT_MOVED = Long.MIN_VALUE;
-    private static final String NO_REQUEST = "";
 
     private final ItemPlacement placement;
     private final StayBook book;
@@ -47,7 +47,7 @@ final class PlannedItem {
     private long nowMillis;
     private long newsMillis;
     private long tickMillis = NO_TICK;
-    private String requestId = NO_REQUEST;
+    private OpenRequests requests = OpenRequests.NONE;
     private double predictedMillis;
     private long movedAtMillis = NOT_MOVED;
     private boolean imposed;
@@ -144,7 +144,7 @@ final class PlannedItem {
 
     /** @param benefitMillis what the move is expected to save, its cost taken off */
     void requested(String id, double benefitMillis) {
-        requestId = id;
+        requests = OpenRequests.after(id);
         predictedMillis = benefitMillis;
         advised = null;
     }
@@ -172,16 +172,24 @@ final class PlannedItem {
 
     /** Returns the region of the move that was requested and has not ended. */
     Optional<Region> askedFor(Instant now) {
-        return requestId.equals(NO_REQUEST) ? Optional.empty() : placement.pendingTarget(now);
+        return requests.isEmpty() ? Optional.empty() : placement.pendingTarget(now);
     }
 
     boolean waitsFor(String id) {
-        return requestId.equals(id);
+        return requests.ids().contains(id);
     }
 
-    void answered() {
-        requestId = NO_REQUEST;
-        predictedMillis = 0;
+    Optional<String> unconfirmedRequest() {
+        return requests.unconfirmed();
+    }
+
+    /** Takes the last event of a request, and returns whether the move is over. Of two requests, the other one may still carry it out. */
+    boolean answered(String id, MigrationState end) {
+        requests = end == MigrationState.DONE ? OpenRequests.NONE : requests.without(id);
+        if (requests.isEmpty()) {
+            predictedMillis = 0;
+        }
+        return requests.isEmpty();
     }
 
     /** Returns whether only the region of its home has used the item, and nothing but its end is due. */
@@ -201,7 +209,7 @@ final class PlannedItem {
         out.writeLong(nowMillis);
         out.writeLong(newsMillis);
         out.writeLong(tickMillis);
-        out.writeUTF(requestId);
+        out.writeUTF(requests.text());
         out.writeDouble(predictedMillis);
         out.writeLong(movedAtMillis);
         out.writeBoolean(imposed);
@@ -237,7 +245,7 @@ final class PlannedItem {
             item.waiting = waiting;
             item.newsMillis = news;
             item.tickMillis = tick;
-            item.requestId = request;
+            item.requests = OpenRequests.parse(request);
             item.predictedMillis = predicted;
             item.movedAtMillis = movedAt;
             item.imposed = imposed;
@@ -253,7 +261,7 @@ final class PlannedItem {
 
     private void convertPendingAdvice() {
         Optional<Region> pending = placement.pendingTarget(Instant.ofEpochMilli(nowMillis));
-        if (pending.isPresent() && requestId.equals(NO_REQUEST)) {
+        if (pending.isPresent() && requests.isEmpty()) {
             placement.withdrawMove();
             advised = new Advised(pending.get(), nowMillis);
         }

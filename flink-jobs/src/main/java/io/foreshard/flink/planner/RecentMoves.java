@@ -1,5 +1,6 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.migration.Probation;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationState;
@@ -40,6 +41,8 @@ final class RecentMoves {
     /** Keeps the event if it is an outcome. A request that is delivered again is refused as a repeat, so a refusal replaces nothing. */
     void add(MigrationEvent event) throws Exception {
         if (!OUTCOMES.contains(event.getState())
+                || Probation.isRedundantRefusal(
+                        event.getMigrationId(), event.getState().name(), event.getCause())
                 || (event.getState() == MigrationState.REFUSED && byMigration.contains(event.getMigrationId()))) {
             return;
         }

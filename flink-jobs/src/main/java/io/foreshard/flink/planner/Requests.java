@@ -3,6 +3,7 @@ package io.foreshard.flink.planner;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.StableHash;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementDecision.Prefetch;
 import io.foreshard.schemas.AccessForecast;
@@ -26,10 +27,10 @@ final class Requests {
     private Requests() {}
 
     /** @param group id of the moves that belong together, if this one does not go alone */
-    static MigrationRequest of(Move move, PartitionId target, @Nullable String group, Instant now) {
-        String about = move.item().key() + '>' + move.target();
+    static MigrationRequest of(String id, Move move, PartitionId target, @Nullable String group, Instant now) {
+
         return MigrationRequest.newBuilder()
-                .setId(id("m", about, move.source().epoch(), now))
+                .setId(id)
                 .setCustomerId(move.item().customerId())
                 .setItemId(move.item().itemId())
                 .setSourcePartition(move.source().partition().name())
@@ -63,6 +64,21 @@ final class Requests {
                 .build();
     }
 
+    /** A confident move that is already requested on probation gets the id of that request's confirmation. */
+    static String idOf(Move move, PlannedItem item, Instant now) {
+        String prefix = idPrefix(
+                "m", move.item().key() + '>' + move.target(), move.source().epoch());
+        String id = prefix + now.toEpochMilli();
+        return switch (move.verdict()) {
+            case PROBATION -> Probation.requestId(id);
+            case CONFIDENT ->
+                item.unconfirmedRequest()
+                        .filter(open -> open.startsWith(prefix))
+                        .map(Probation::confirmationId)
+                        .orElse(id);
+        };
+    }
+
     private static AccessForecast forecast(io.foreshard.core.forecast.AccessForecast forecast) {
         return new AccessForecast(
                 forecast.region().name(),
@@ -91,7 +107,7 @@ final class Requests {
                 prefetches.stream().mapToDouble(Prefetch::probability).max().orElse(0);
         String about = customer + '>' + first.region() + '>' + String.join(",", items);
         return PrefetchHint.newBuilder()
-                .setId(id("h", about, prefetches.size(), now))
+                .setId(idPrefix("h", about, prefetches.size()) + now.toEpochMilli())
                 .setCustomerId(customer)
                 .setRegion(first.region().name())
                 .setItems(items)
@@ -126,7 +142,7 @@ final class Requests {
                 .build();
     }
 
-    private static String id(String prefix, String about, long epoch, Instant now) {
-        return String.format(Locale.ROOT, "%s-%016x-%d-%d", prefix, StableHash.of(about), epoch, now.toEpochMilli());
+    private static String idPrefix(String kind, String about, long epoch) {
+        return String.format(Locale.ROOT, "%s-%016x-%d-", kind, StableHash.of(about), epoch);
     }
 }
