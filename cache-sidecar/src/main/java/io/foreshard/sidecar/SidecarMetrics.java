@@ -32,6 +32,9 @@ import java.util.function.Supplier;
 /** Counts commands and accesses, and adds the accesses to the log. Thread-safe; no customer or item in a label. */
 final class SidecarMetrics implements RequestLog {
 
+    /** The analyzer counts no access that leaves its key at most this long to live. */
+    private static final long SHORT_LIFE_MILLIS = 60_000;
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<Tier, Counter> reads = counters("reads", "Items read, by what answered");
     private final Map<Tier, Counter> writes = counters("writes", "Items written, by where their home is");
@@ -139,6 +142,21 @@ final class SidecarMetrics implements RequestLog {
     public void written(Written written, Tier tier, long bytes, long nanos) {
         counter(writes, tier).increment();
         note(new AccessLog.Access(written.key(), true, tier, bytes, nanos / 1000, written.endMillis()));
+    }
+
+    @Override
+    public void readWithoutDemand(Tier tier) {
+        counter(reads, tier).increment();
+    }
+
+    /** The end of a key is logged all the same, because the jobs learn of it from nothing else. */
+    @Override
+    public void writtenWithoutDemand(Written written, Tier tier, long nanos) {
+        if (written.endMillis() <= clock.millis() + SHORT_LIFE_MILLIS) {
+            written(written, tier, 0, nanos);
+        } else {
+            counter(writes, tier).increment();
+        }
     }
 
     @Override

@@ -339,6 +339,63 @@ class SidecarProcessIT {
                 .body();
     }
 
+    @Test
+    void a_connection_without_touch_is_answered_and_is_no_demand() throws Exception {
+        ItemId item = new ItemId("report", "x");
+        try (PartitionStore source = world.store(EU_1);
+                PartitionStore target = world.store(US_1);
+                RawConnection report = connect(us)) {
+            assertEquals("+OK\r\n", report.call("CLIENT", "NO-TOUCH", "ON"));
+            assertTrue(report.call("CLIENT", "INFO").contains(" flags=T "));
+            useInEveryWay(report);
+            ItemSnapshot snapshot = source.inspect(item).snapshot().orElseThrow();
+            var unused = target.execute(
+                    item,
+                    new StoreCommand.InstallShadow(new Fence(1_000_000, 1), snapshot, System.currentTimeMillis()));
+            world.send(
+                    Topic.MIGRATION_EVENTS,
+                    MigrationEvent.class,
+                    "report",
+                    MigrationEvent.newBuilder(event(MigrationState.SHADOWING))
+                            .setCustomerId("report")
+                            .build());
+            await(
+                    "the shadow",
+                    SOON,
+                    () -> us.metrics()
+                                    .registry()
+                                    .get("foreshard.shadow.open")
+                                    .gauge()
+                                    .value()
+                            > 0);
+            useInEveryWay(report);
+
+            report.call("DEL", "report:ended");
+            assertEquals("ended", world.awaitAccess("report").getItemId(), "the first record in the log");
+            assertEquals(0, target.inspect(item).shadowReads());
+
+            report.call("RESET");
+            assertTrue(report.call("CLIENT", "INFO").contains(" flags=N "));
+            report.call("SET", "report:x", "used");
+            await("the demand", SOON, () -> target.inspect(item).shadowReads() > 0);
+        }
+    }
+
+    private static void useInEveryWay(RawConnection client) throws Exception {
+        client.call("MSET", "report:x", "1", "report:ended", "1");
+        assertEquals(bulk("1"), client.call("GET", "report:x"));
+        assertEquals(bulk("1"), client.call("GET", "report:x"));
+        assertEquals("*2\r\n" + bulk("1") + bulk("1"), client.call("MGET", "report:x", "report:ended"));
+        assertEquals(":2\r\n", client.call("EVAL", "return redis.call('INCR', KEYS[1])", "1", "report:x"));
+        client.call("WATCH", "report:x");
+        client.call("MULTI");
+        client.call("GET", "report:x");
+        assertEquals("*1\r\n" + bulk("2"), client.call("EXEC"));
+        assertEquals(bulk("2"), client.call("GET", "report:x"));
+        assertTrue(client.call("KEYS", "report:*").contains("report:x"));
+        assertEquals("+OK\r\n", client.call("FORESHARD.ACCESS", "report:x", "READ", "1"));
+    }
+
     private static MigrationEvent event(MigrationState state) {
         return MigrationEvent.newBuilder()
                 .setId("m1/1/" + state)

@@ -287,4 +287,17 @@ class StandingCopiesIT {
             us = startUs();
         }
     }
+
+    @Test
+    void a_connection_without_touch_begins_no_standing_copy() throws Exception {
+        call(eu, "SET", "report:read", "one");
+        try (RawConnection report = SidecarWorld.connect(us)) {
+            report.call("CLIENT", "NO-TOUCH", "ON");
+            assertEquals("$3\r\none\r\n", report.call("GET", "report:read"));
+            report.call("SET", "report:written", "two");
+        }
+        use("later:used", "three");
+        assertFalse(stands("report:read", "one"));
+        assertFalse(stands("report:written", "two"));
+    }
 }

@@ -110,6 +110,7 @@ final class ConnectionCommands {
             case "getname" -> session.name().isEmpty() ? Reply.NULL : Reply.Bulk.of(session.name());
             case "setname" -> session.name(Session.checkedName(arguments.text(2)));
             case "info", "list" -> new Reply.Verbatim(session.describe() + "\n");
+            case "no-touch" -> session.noTouch(arguments.word(2));
             default -> Reply.OK;
         };
     }

@@ -278,10 +278,12 @@ public final class HomeCommands {
         if (micros < 0 || (!write && !arguments.word(2).equals("read"))) {
             throw new CommandException(Arguments.SYNTAX);
         }
-        Callbacks.onSuccess(
-                spelling.of(item),
-                spelled -> Callbacks.onSuccess(
-                        map.locate(spelled), home -> report.accessed(Key.of(spelled), write, home, micros)));
+        if (arguments.session().isDemand()) {
+            Callbacks.onSuccess(
+                    spelling.of(item),
+                    spelled -> Callbacks.onSuccess(
+                            map.locate(spelled), home -> report.accessed(Key.of(spelled), write, home, micros)));
+        }
         return new Plan.Answer(Reply.OK);
     }
 

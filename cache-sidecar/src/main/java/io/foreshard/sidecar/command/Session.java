@@ -21,6 +21,7 @@ public final class Session {
     private @Nullable User user;
     private String name = "";
     private boolean strict;
+    private boolean noTouch;
     private boolean everything;
     private @Nullable Transaction transaction;
     private @Nullable Watch watch;
@@ -41,6 +42,7 @@ public final class Session {
         Session copy = new Session(id, remoteAddress, users);
         user().ifPresent(copy::become);
         copy.database = database;
+        copy.noTouch = noTouch;
         return copy;
     }
 
@@ -49,6 +51,7 @@ public final class Session {
         user = null;
         everything = false;
         strict = false;
+        noTouch = false;
         endTransaction();
         name = "";
         protocol = 2;
@@ -105,6 +108,21 @@ public final class Session {
     /** Whether reads go to the home. They do while a key is watched: a cached value may be older than the version that WATCH has seen. */
     public boolean isStrict() {
         return strict || watch != null;
+    }
+
+    /** Returns whether its accesses count as demand, which they do unless it has sent CLIENT NO-TOUCH ON. */
+    public boolean isDemand() {
+        return !noTouch;
+    }
+
+    /** Any other word than on or off changes nothing. It is no error, because earlier releases have accepted it. */
+    Reply noTouch(String word) {
+        noTouch = switch (word) {
+            case "on" -> true;
+            case "off" -> false;
+            default -> noTouch;
+        };
+        return Reply.OK;
     }
 
     /** 2 or 3. */
@@ -194,7 +212,8 @@ public final class Session {
     /** One line of CLIENT LIST. */
     String describe() {
         User known = user;
-        return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=N db=" + database + " user="
+        return "id=" + id + " addr=" + remoteAddress + " name=" + name + " flags=" + (noTouch ? "T" : "N") + " db="
+                + database + " user="
                 + (known == null ? "" : known.name()) + " resp=" + protocol + " mode="
                 + (strict ? "strict" : "bounded");
     }

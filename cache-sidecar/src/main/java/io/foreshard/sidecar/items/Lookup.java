@@ -26,6 +26,9 @@ public final class Lookup extends CompletableFuture<Served> {
     /** Whether only the home may answer. */
     boolean isStrict;
 
+    /** Whether it counts as a use of the item in this region. A prefetch and a peek do not. */
+    boolean isDemand;
+
     Lookup(Key key, long token, long keepUntilMillis) {
         this.key = key;
         this.token = token;

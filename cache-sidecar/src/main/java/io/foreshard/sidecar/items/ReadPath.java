@@ -87,7 +87,7 @@ public final class ReadPath {
         listener = missListener;
         homes.onRedirect((key, home) -> {
             Lookup waiting = atHome.get(key);
-            if (waiting != null && !waiting.isPrefetch()) {
+            if (waiting != null && waiting.isDemand) {
                 missListener.redirected(key, home);
             }
         });
@@ -95,15 +95,41 @@ public final class ReadPath {
 
     /** One result for each key, in their order; a key may occur twice. If one key must be read strictly, all are. */
     public List<Lookup> read(List<Key> keys, boolean strict) {
+        List<Lookup> lookups = lookupsOf(keys);
+        lookups.forEach(lookup -> lookup.isDemand = true);
+        return ask(lookups, strict);
+    }
+
+    /** Reads with the same guarantees, but confirms no shadow and leads to no prefetch or standing copy. */
+    public List<Lookup> peek(List<Key> keys, boolean strict) {
+        return ask(lookupsOf(keys), strict);
+    }
+
+    /** Counts an access that only the home could answer at the key's shadow, if it has one. */
+    public void demanded(Key key) {
+        shadows.demanded(key);
+    }
+
+    private List<Lookup> lookupsOf(List<Key> keys) {
         List<Lookup> lookups = new ArrayList<>(keys.size());
-        boolean anyStrict = strict;
         for (Key key : keys) {
             lookups.add(new Lookup(key, local.token(key), 0));
-            anyStrict |= key.isStrict();
+        }
+        return lookups;
+    }
+
+    private List<Lookup> ask(List<Lookup> lookups, boolean strict) {
+        boolean anyStrict = strict;
+        for (Lookup lookup : lookups) {
+            anyStrict |= lookup.key.isStrict();
         }
         if (anyStrict) {
-            keys.forEach(shadows::demanded);
-            lookups.forEach(lookup -> lookup.isStrict = true);
+            for (Lookup lookup : lookups) {
+                lookup.isStrict = true;
+                if (lookup.isDemand) {
+                    demanded(lookup.key);
+                }
+            }
             askHomes(lookups);
         } else {
             askLocalCache(lookups);
@@ -179,7 +205,7 @@ public final class ReadPath {
         long oldest = staleness.oldestMillis(clock.millis());
         List<Lookup> others = new ArrayList<>();
         for (Lookup lookup : lookups) {
-            if (shadows.of(lookup.key).isEmpty()) {
+            if (!lookup.isDemand || shadows.of(lookup.key).isEmpty()) {
                 others.add(lookup);
                 continue;
             }
@@ -225,8 +251,20 @@ public final class ReadPath {
             then.accept(found);
         } else {
             lookup.isStanding = copy.keptUntilMillis() <= now;
-            regional.confirm(found, lookup.isPrefetch() ? 0 : retainedUntilMillis(now), then);
+            regional.confirm(found, lookup.isDemand ? retainedUntilMillis(now) : 0, then);
         }
+    }
+
+    /** Only demand gives a standing copy a new time to live. A prefetch needs no more than that it is there, while a peek must never go back in time. */
+    private void answerWithoutRenewal(Lookup lookup, ItemCopy copy, long nowMillis) {
+        if (!lookup.isPrefetch()) {
+            if (!staleness.isPossible(copy.asOfMillis(), nowMillis)
+                    || !local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
+                return;
+            }
+            local.written(copy.key(), copy.stamp(), nowMillis);
+        }
+        lookup.complete(new Served(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE));
     }
 
     private static long bytesOf(Found found) {
@@ -244,14 +282,14 @@ public final class ReadPath {
                 answer(lookup, arrived, Tier.LOCAL_CACHE);
             } else if (copy != null && isValid(copy, now) && local.adopt(copy, lookup.token, now)) {
                 answer(lookup, copy, Tier.REGIONAL_CACHE);
-                if (lookup.isStanding && !lookup.isPrefetch()) {
+                if (lookup.isStanding && lookup.isDemand) {
                     listener.spared(copy);
                 }
             } else if (copy != null
-                    && lookup.isPrefetch()
+                    && !lookup.isDemand
                     && lookup.isStanding
                     && copy.isAsYoungAs(staleness.oldestMillis(now))) {
-                lookup.complete(new Served(copy, Tier.REGIONAL_CACHE, CopyHeader.NONE)); // it is there for the request
+                answerWithoutRenewal(lookup, copy, now);
             }
         }
         List<Lookup> missing = unanswered(lookups);
@@ -286,7 +324,7 @@ public final class ReadPath {
                 atHome.put(key, lookup);
                 Callbacks.whenDone(lookup, (served, failure) -> atHome.remove(key, lookup));
                 first.add(lookup);
-                if (!lookup.isPrefetch()) {
+                if (lookup.isDemand) {
                     requested.add(key);
                 }
             }
@@ -303,7 +341,7 @@ public final class ReadPath {
                 lookup.completeExceptionally(failure);
                 return;
             }
-            if (running.isPrefetch() && !lookup.isPrefetch() && served.tier() == Tier.REMOTE_HOME) {
+            if (running.isPrefetch() && lookup.isDemand && served.tier() == Tier.REMOTE_HOME) {
                 boolean unusedToo = markRequested(lookup.key);
                 listener.joined(lookup.key);
             }
@@ -350,10 +388,10 @@ public final class ReadPath {
         } else if (lookup.isPrefetch()) {
             local.keep(lookup.key, lookup.keepUntilMillis);
         }
-        if (!lookup.isPrefetch() && !tier.isCache() && lookup.found.isKnown()) {
+        if (lookup.isDemand && !tier.isCache() && lookup.found.isKnown()) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), true);
         }
-        lookup.complete(new Served(copy, tier, lookup.isPrefetch() ? CopyHeader.NONE : headerOf(lookup, copy, tier)));
+        lookup.complete(new Served(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
     }
 
     /** Only the first read of a copy is spared a wait, since a plain cache would have answered the later ones. */

@@ -113,7 +113,7 @@ public final class Updates implements AutoCloseable {
         List<Pending> round = pending(works);
         List<CompletableFuture<Done>> results =
                 round.stream().map(Pending::result).toList();
-        return reads.read(List.of(key), true)
+        return reads.peek(List.of(key), true)
                 .get(0)
                 .thenComposeAsync(
                         read -> read.copy().size() > MAX_PLAIN_BYTES
@@ -149,7 +149,7 @@ public final class Updates implements AutoCloseable {
         if (round.isEmpty()) {
             return;
         }
-        Callbacks.reportFailureOf(reads.read(List.of(key), true)
+        Callbacks.reportFailureOf(reads.peek(List.of(key), true)
                 .get(0)
                 .thenComposeAsync(read -> run(round, read), threads)
                 .handleAsync(

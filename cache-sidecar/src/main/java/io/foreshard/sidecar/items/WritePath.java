@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * Every write goes to the item's home. Before it is answered, all older copies are dropped from the caches, so that the connection reads
  * what it wrote. Thread-safe; nothing blocks; results fail with {@link HomeException}.
  */
-public record WritePath(LocalCache local, RegionalCache regional, Shadows shadows, Homes homes, InstantSource clock) {
+public record WritePath(LocalCache local, RegionalCache regional, Homes homes, InstantSource clock) {
 
     /** One change of one key. */
     public record Change(Key key, Mutation mutation) {}
@@ -29,7 +29,7 @@ public record WritePath(LocalCache local, RegionalCache regional, Shadows shadow
         return sequence.write(change.key(), change.mutation()).thenApply(written -> {
             local.wrote(written.key(), written.stamp(), token, clock.millis());
             regional.invalidate(written.key(), written.stamp(), false);
-            shadows.demanded(change.key());
+
             return written;
         });
     }

@@ -89,11 +89,11 @@ public final class CommandRunner {
     }
 
     private CompletableFuture<List<Reply>> readOnce(List<Slot> run) {
-        List<Lookup> found = reads.read(run.get(0).keys, run.get(0).strict);
+        List<Lookup> found = lookUp(run.get(0).keys, run.get(0).strict, run.get(0));
         return found.get(0).thenApply(served -> {
             run.get(0).loadedBytes = loadedBytes(served);
             return run.stream()
-                    .map(slot -> replyOf((Plan.Read) slot.plan, found, System.nanoTime() - slot.startedNanos))
+                    .map(slot -> replyOf((Plan.Read) slot.plan, found, slot))
                     .toList();
         });
     }
@@ -139,8 +139,8 @@ public final class CommandRunner {
 
         @Override
         public CompletableFuture<ItemCopy> read(Key key) {
-            return reads.read(List.of(key), true).get(0).thenApply(served -> {
-                log.read(served, System.nanoTime() - slot.startedNanos);
+            return lookUp(List.of(key), true, slot).get(0).thenApply(served -> {
+                logRead(served, slot);
                 return served.copy();
             });
         }
@@ -162,19 +162,19 @@ public final class CommandRunner {
     }
 
     private void read(Plan.Read plan, Slot slot, Receiver receiver) {
-        List<? extends CompletableFuture<Served>> results = reads.read(plan.keys(), slot.strict);
+        List<? extends CompletableFuture<Served>> results = lookUp(plan.keys(), slot.strict, slot);
         Callbacks.whenDone(all(results), (done, failure) -> {
             if (failure != null) {
                 receiver.reply(Replies.failed(failure), null);
                 return;
             }
             Served first = results.get(0).join();
-            if (results.size() == 1 && first.tier().isCache()) {
+            if (results.size() == 1 && first.tier().isCache() && slot.isDemand) {
                 Reply reply = plan.answer().of(List.of(first.copy()), clock.millis());
                 slot.loadedBytes = loadedBytes(first);
                 receiver.reply(reply, first);
             } else {
-                Reply reply = replyOf(plan, results, System.nanoTime() - slot.startedNanos);
+                Reply reply = replyOf(plan, results, slot);
                 slot.loadedBytes = holdsValues(reply)
                         ? results.stream()
                                 .mapToLong(result -> loadedBytes(result.join()))
@@ -194,12 +194,12 @@ public final class CommandRunner {
         return !(reply instanceof Reply.Amount || reply instanceof Reply.Simple || reply instanceof Reply.Failure);
     }
 
-    private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<Served>> results, long nanos) {
+    private Reply replyOf(Plan.Read plan, List<? extends CompletableFuture<Served>> results, Slot slot) {
         List<ItemCopy> copies = new ArrayList<>(results.size());
         long bytes = 0;
         for (CompletableFuture<Served> result : results) {
             Served served = result.join();
-            log.read(served, nanos);
+            logRead(served, slot);
             copies.add(served.copy());
             bytes += served.copy().size();
         }
@@ -231,20 +231,39 @@ public final class CommandRunner {
 
     private Reply logged(Updates.Done done, Slot slot) {
         Served read = done.read();
-        done.written()
-                .ifPresentOrElse(
-                        written -> log(read.copy().size(), written, slot),
-                        () -> log.read(read, System.nanoTime() - slot.startedNanos));
+        // A round serves several connections, so its own read counts for none of them.
+        if (slot.isDemand) {
+            reads.demanded(read.copy().key());
+        }
+        done.written().ifPresentOrElse(written -> log(read.copy().size(), written, slot), () -> logRead(read, slot));
         return done.reply();
     }
 
     private void log(long bytes, Written written, Slot slot) {
         Tier tier = writes.homes().tierOf(written.home().partition());
-        log.written(written, tier, bytes, System.nanoTime() - slot.startedNanos);
+        long nanos = System.nanoTime() - slot.startedNanos;
+        crowded.note(written);
+        if (!slot.isDemand) {
+            log.writtenWithoutDemand(written, tier, nanos);
+            return;
+        }
+        log.written(written, tier, bytes, nanos);
+        reads.demanded(written.key());
         if (!slot.strict) {
             reads.wrote(written);
         }
-        crowded.note(written);
+    }
+
+    private List<Lookup> lookUp(List<Key> keys, boolean strict, Slot slot) {
+        return slot.isDemand ? reads.read(keys, strict) : reads.peek(keys, strict);
+    }
+
+    private void logRead(Served served, Slot slot) {
+        if (slot.isDemand) {
+            log.read(served, System.nanoTime() - slot.startedNanos);
+        } else {
+            log.readWithoutDemand(served.tier());
+        }
     }
 
     private static CompletableFuture<?> all(List<? extends CompletableFuture<?>> results) {

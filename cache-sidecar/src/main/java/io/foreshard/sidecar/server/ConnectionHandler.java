@@ -170,6 +170,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (!(plan instanceof Plan.Read read)
                 || read.keys().size() > 1
                 || session.isStrict()
+                || !session.isDemand()
                 || read.keys().get(0).isStrict()
                 || !pipeline.isEmpty()
                 || services.slowLog().isSlow(0)) {

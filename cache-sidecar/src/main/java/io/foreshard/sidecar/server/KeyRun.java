@@ -42,7 +42,9 @@ final class KeyRun {
         if (first.plan instanceof Plan.Read) {
             // A cache may answer these, so they do not wait for the writes behind them.
             return chain.stream()
-                    .takeWhile(slot -> slot.plan instanceof Plan.Read && slot.strict == first.strict)
+                    .takeWhile(slot -> slot.plan instanceof Plan.Read
+                            && slot.strict == first.strict
+                            && slot.isDemand == first.isDemand)
                     .toList();
         }
         return pays(chain) ? chain : List.of(first);

@@ -31,6 +31,12 @@ public interface RequestLog {
     /** One item was written by a client. */
     default void written(Written written, Tier tier, long bytes, long nanos) {}
 
+    /** One item was read by a client that does not count as demand. */
+    default void readWithoutDemand(Tier tier) {}
+
+    /** One item was written by such a client. */
+    default void writtenWithoutDemand(Written written, Tier tier, long nanos) {}
+
     /** An application has accessed an item at its home without this sidecar, and says so. */
     default void reported(Key key, boolean write, Tier tier, long micros) {}
 

@@ -25,6 +25,9 @@ final class Slot {
     /** Whether its reads are; a later command may change that for those after it. */
     final boolean strict;
 
+    /** Whether its accesses count as demand. */
+    final boolean isDemand;
+
     final long startedNanos;
 
     /** Commands that it waits for. */
@@ -84,6 +87,7 @@ final class Slot {
         this.keys = plan.keys();
         this.protocol = session.protocol();
         this.strict = session.isStrict();
+        this.isDemand = session.isDemand();
         this.startedNanos = startedNanos;
     }
 
