@@ -75,9 +75,15 @@ function openMoves(session, {moves, underWay, coolingDown}, filter) {
   ];
 }
 
+function shadowCounts(moves) {
+  const [confirmed, dropped] = ['CONFIRMED', 'DROPPED'].map(end => moves.filter(move => move.probation === end).length);
+  return confirmed + dropped > 0 && h('p', {class: 'soft small note'}, `Shadows on probation in this list: ${count(confirmed)} confirmed, ${count(dropped)} dropped.`);
+}
+
 function historyView(session, {moves, truncated}) {
   return moves.length === 0 ? empty('Nothing has moved in this period.') : [
     pastMoves(session, moves),
+    shadowCounts(moves),
     truncated && h('p', {class: 'soft small note'}, `These are the latest ${moves.length}. `, h('code', {}, 'foreshard history'), ' lists earlier ones.'),
   ];
 }

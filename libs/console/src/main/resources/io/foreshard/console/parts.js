@@ -63,7 +63,11 @@ export function table(columns, rows, keyOf) {
 
 const OUTCOME_TONES = {MOVED: 'ok', ABORTED: 'warning', REFUSED: 'plain'};
 
-export const outcome = move => badge(words(move.outcome), OUTCOME_TONES[move.outcome]);
+const isDropped = move => move.probation === 'DROPPED';
+
+export const outcome = move => isDropped(move) ? badge('Dropped', 'plain') : badge(words(move.outcome), OUTCOME_TONES[move.outcome]);
+
+const probationNote = move => move.probation && h('div', {}, `Its shadow on probation was ${move.probation.toLowerCase()}.`);
 
 /** The planner's reasons begin with the cause and continue with figures, which are folded away. */
 function reason(text) {
@@ -78,7 +82,8 @@ export function pastMoves(session, moves) {
     ['Item', itemLink, 'name'],
     ['Route', move => route(session, move.source, move.target)],
     ['Outcome', outcome],
-    ['Why', move => [reason(move.reason || words(move.trigger)), move.failure && h('div', {}, sentence(capitalized(move.failure)))], 'text soft'],
+    ['Why', move => [reason(move.reason || words(move.trigger)), probationNote(move),
+      !isDropped(move) && move.failure && h('div', {}, sentence(capitalized(move.failure)))], 'text soft'],
     ['Size', move => move.outcome === 'MOVED' ? bytes(move.bytes) : null, 'number'],
     ['Pause', move => move.outcome === 'MOVED' ? duration(move.pauseMillis) : null, 'number'],
   ], [...moves].reverse(), move => move.id + move.outcome);

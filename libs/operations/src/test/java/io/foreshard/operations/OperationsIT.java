@@ -155,6 +155,35 @@ class OperationsIT {
     }
 
     @Test
+    void historyCountsADroppedShadowAsNoFailure() {
+        publishOnProbation("a-probation", MigrationState.COMMITTED, "PROCEEDED");
+        publishOnProbation("a-probation-confirmation", MigrationState.REFUSED, "MAP_CHANGED");
+        publishOnProbation("b-probation", MigrationState.ABORTED, "DEADLINE");
+        publishOnProbation("c-probation", MigrationState.ABORTED, "NOTHING_TO_MOVE");
+        publishOnProbation("d-probation", MigrationState.ABORTED, "STORE_FAILED");
+        producer.flush();
+        History history = operations.history(new History.Filter("glancer", null, start, null, 10));
+        assertEquals(1, history.shadowsConfirmed());
+        assertEquals(2, history.shadowsDropped());
+        assertTrue(
+                history.summary().matches("1 move .* 1 failed attempt, .* 1 confirmed, 2 dropped."), history.summary());
+        assertTrue(history.moves().stream()
+                .anyMatch(move -> move.text().startsWith("The shadow on probation in us-1 was dropped: DEADLINE.")));
+    }
+
+    private void publishOnProbation(String id, MigrationState state, String cause) {
+        Instant time = start.plus(Duration.ofMinutes(10));
+        byte[] value = RecordCodec.of(MigrationEvent.class)
+                .encode(Samples.event("glancer", state, time)
+                        .setMigrationId(id)
+                        .setVerdict("PROBATION")
+                        .setCause(cause)
+                        .build());
+        var unused = producer.send(new ProducerRecord<>(
+                name(Topic.MIGRATION_EVENTS), null, time.toEpochMilli(), RecordKeys.ofCustomer("glancer"), value));
+    }
+
+    @Test
     void historyFindsTheMovesOfAPeriodOrOfACustomer() {
         History period = operations.history(
                 new History.Filter(null, null, minutesBeforeStart(702), minutesBeforeStart(700), 10));

@@ -1,6 +1,7 @@
 package io.foreshard.cli.inspect;
 
 import io.foreshard.cli.DeploymentCommand;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.operations.Operations;
 import io.foreshard.operations.OperationsJson;
 import io.foreshard.operations.TimeText;
@@ -69,7 +70,9 @@ public final class HistoryCommand extends DeploymentCommand {
                             move.customer() + ":" + move.item(),
                             move.source(),
                             move.target(),
-                            move.outcome().name().toLowerCase(Locale.ROOT),
+                            move.probation() == Probation.End.DROPPED
+                                    ? "dropped"
+                                    : move.outcome().name().toLowerCase(Locale.ROOT),
                             why(move)));
             table.print(out());
         }
@@ -91,7 +94,10 @@ public final class HistoryCommand extends DeploymentCommand {
     }
 
     private static String why(PastMove move) {
-        return Stream.of(move.failure(), move.reason())
+        Probation.End end = move.probation();
+        String probation =
+                end == null ? "" : "shadow on probation " + end.name().toLowerCase(Locale.ROOT);
+        return Stream.of(probation, move.failure(), move.reason())
                 .filter(text -> text != null && !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }

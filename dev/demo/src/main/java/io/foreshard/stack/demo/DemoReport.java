@@ -77,6 +77,9 @@ final class DemoReport {
         line("  The analyzer published %d forecasts and %d anomalies.", activity.forecasts(), activity.anomalies());
         line("  The migration engine completed %d moves.", activity.moves());
         line(
+                "  Of its shadows on probation, %d were confirmed and %d dropped.",
+                activity.shadowsConfirmed(), activity.shadowsDropped());
+        line(
                 "  The caching layer answered %d reads from %d prefetched copies.%n",
                 activity.prefetchedReads(), activity.prefetchedCopies());
     }

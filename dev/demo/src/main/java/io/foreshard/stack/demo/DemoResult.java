@@ -88,8 +88,17 @@ record DemoResult(
      *
      * @param forecasts mobility scores, each with the forecasts of one item for all its regions
      * @param prefetchedReads reads that a prefetched copy answered
+     * @param shadowsConfirmed shadows on probation that have led to a move
+     * @param shadowsDropped shadows on probation that were not needed
      */
-    record Activity(long forecasts, long anomalies, long moves, long prefetchedCopies, long prefetchedReads) {}
+    record Activity(
+            long forecasts,
+            long anomalies,
+            long moves,
+            long prefetchedCopies,
+            long prefetchedReads,
+            long shadowsConfirmed,
+            long shadowsDropped) {}
 
     /** Another policy's run of the same workload. */
     record Compared(String policy, Placement placement, Group treated, Migrations migrations, Whole wholeRun) {}

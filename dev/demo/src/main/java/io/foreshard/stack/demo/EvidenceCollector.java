@@ -5,6 +5,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.schemas.AccessAnomaly;
 import io.foreshard.schemas.AccessEvent;
@@ -36,6 +37,7 @@ final class EvidenceCollector implements AutoCloseable {
     private final List<ServedAccess> served = new ArrayList<>();
     private final Map<String, MoveObserved> moves = new HashMap<>();
     private final Map<String, Long> decisionMillis = new HashMap<>();
+    private final Map<String, EndedProbation> probations = new HashMap<>();
     private final Set<String> seenEvents = new HashSet<>();
 
     /** Event times by the records' ids, so that a record which is published again counts once. */
@@ -79,10 +81,17 @@ final class EvidenceCollector implements AutoCloseable {
         if (Trigger.named(event.getTrigger()) == Trigger.SIGN_UP || !seenEvents.add(event.getId())) {
             return;
         }
+        String state = event.getState().name();
+        if (Probation.isRedundantRefusal(event.getMigrationId(), state, event.getCause())) {
+            return;
+        }
+        Probation.endOf(event.getVerdict(), state, event.getCause(), event.getDetail())
+                .ifPresent(end ->
+                        probations.putIfAbsent(event.getMigrationId(), new EndedProbation(end, event.getEventTime())));
         MoveObserved move = moves.computeIfAbsent(event.getMigrationId(), id -> first(event));
         moves.put(
                 event.getMigrationId(),
-                move.after(event.getState().name(), event.getCause(), event.getEventTime(), event.getPauseMicros()));
+                move.after(state, event.getCause(), event.getEventTime(), event.getPauseMicros()));
     }
 
     private MoveObserved first(MigrationEvent event) {
@@ -117,7 +126,17 @@ final class EvidenceCollector implements AutoCloseable {
                         .filter(during)
                         .count(),
                 prefetch.fetched(),
-                prefetch.hits());
+                prefetch.hits(),
+                shadows(Probation.End.CONFIRMED, during),
+                shadows(Probation.End.DROPPED, during));
+    }
+
+    private record EndedProbation(Probation.End end, long eventMillis) {}
+
+    private synchronized long shadows(Probation.End end, LongPredicate during) {
+        return probations.values().stream()
+                .filter(one -> one.end() == end && during.test(one.eventMillis()))
+                .count();
     }
 
     synchronized List<MoveObserved> moves() {

@@ -98,7 +98,7 @@ class DemoAnalysisTest {
                 new Writes(10, 0, 0, 0),
                 new Owners(5, 0),
                 new DemoResult.Prefetch(3, 2, 1, 0, 0),
-                new DemoResult.Activity(40, 7, 6, 5, 4),
+                new DemoResult.Activity(40, 7, 6, 5, 4, 3, 2),
                 analysis.whole(),
                 List.of(new DemoResult.Compared(
                         "follow-last",

@@ -10,9 +10,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param moves the oldest first
  * @param truncated whether there are earlier ones, which the limit has left out
+ * @param shadowsConfirmed how many of the listed moves have followed a probation
+ * @param shadowsDropped how many of the listed entries are shadows on probation that were not needed
  * @param summary counts the moves in words
  */
-public record History(Instant since, Instant until, List<PastMove> moves, boolean truncated, String summary) {
+public record History(
+        Instant since,
+        Instant until,
+        List<PastMove> moves,
+        boolean truncated,
+        long shadowsConfirmed,
+        long shadowsDropped,
+        String summary) {
 
     public History {
         moves = List.copyOf(moves);

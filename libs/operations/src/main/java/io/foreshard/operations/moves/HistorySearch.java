@@ -1,5 +1,6 @@
 package io.foreshard.operations.moves;
 
+import io.foreshard.core.migration.Probation;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.Words;
 import io.foreshard.operations.kafka.Offsets;
@@ -35,7 +36,14 @@ public record HistorySearch(Servers servers) {
         boolean truncated = !search(filter, found, MAX_RECORDS, now) || found.hasOverflowed();
         List<PastMove> moves = found.list();
         Instant until = Objects.requireNonNullElse(filter.until(), now);
-        return new History(filter.since(), until, moves, truncated, summary(moves, truncated, filter.since(), until));
+        return new History(
+                filter.since(),
+                until,
+                moves,
+                truncated,
+                count(moves, Probation.End.CONFIRMED),
+                count(moves, Probation.End.DROPPED),
+                summary(moves, truncated, filter.since(), until));
     }
 
     /** Adds events to the moves, and returns false if it has given up. */
@@ -84,7 +92,20 @@ public record HistorySearch(Servers servers) {
                 .toList();
         long bytes = done.stream().mapToLong(PastMove::bytes).sum();
         return Words.count(done.size(), "move") + " with " + Words.bytes(bytes) + ", and "
-                + Words.count(moves.size() - done.size(), "failed attempt")
-                + (truncated ? ". These are only the latest ones " + period + "." : ", " + period + ".");
+                + Words.count(moves.size() - done.size() - count(moves, Probation.End.DROPPED), "failed attempt")
+                + (truncated ? ". These are only the latest ones " + period + "." : ", " + period + ".")
+                + shadows(moves);
+    }
+
+    private static String shadows(List<PastMove> moves) {
+        long confirmed = count(moves, Probation.End.CONFIRMED);
+        long dropped = count(moves, Probation.End.DROPPED);
+        return confirmed + dropped == 0
+                ? ""
+                : " Shadows on probation: " + confirmed + " confirmed, " + dropped + " dropped.";
+    }
+
+    private static long count(List<PastMove> moves, Probation.End end) {
+        return moves.stream().filter(move -> move.probation() == end).count();
     }
 }

@@ -200,7 +200,9 @@ public record MovesUnderWay(
         return switch (record.state()) {
             case PLANNED, REGISTERED, COPYING, CATCHING_UP, READY ->
                 "It is being copied from " + source + " to " + target + ", while " + source + " still serves it.";
-            case SHADOWING -> "A copy in " + target + " waits for the forecast accesses before it takes over.";
+            case SHADOWING ->
+                "A copy in " + target
+                        + " is on probation: it takes over if it is used there, and is dropped otherwise.";
             case FROZEN -> "Its writes wait while " + target + " takes over from " + source + ".";
             case COMMITTED, RELEASING -> target + " is taking over from " + source + ".";
             case COOLDOWN -> "It has moved to " + target + ", and " + source + " keeps its old copy for now.";

@@ -1,5 +1,6 @@
 package io.foreshard.operations.moves;
 
+import io.foreshard.core.migration.Probation;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it was requested; empty if an executor of an earlier release has reported it
  * @param failure why it was aborted or refused
  * @param pauseMillis how long writes waited
+ * @param probation how its probation has ended; absent if it had none
  * @param text all of this but time and item as one sentence
  */
 public record PastMove(
@@ -31,6 +33,7 @@ public record PastMove(
         @Nullable String failure,
         long bytes,
         double pauseMillis,
+        Probation.@Nullable End probation,
         String text) {
 
     /** How a move has ended. */

@@ -1,6 +1,7 @@
 package io.foreshard.operations.moves;
 
 import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.operations.Words;
 import io.foreshard.schemas.MigrationEvent;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the events of migrations into one entry per move. The events may come in any order and more than once. It keeps a limited number of moves, the latest
@@ -54,7 +56,9 @@ public final class PastMoves {
     }
 
     public void add(MigrationEvent event) {
-        if (isWanted(event)) {
+        if (isWanted(event)
+                && !Probation.isRedundantRefusal(
+                        event.getMigrationId(), event.getState().name(), event.getCause())) {
             outcomeOf(event)
                     .map(outcome -> new Entry(outcome, timeOf(event), event, event.getBytes(), event.getPauseMicros()))
                     .ifPresent(this::add);
@@ -140,12 +144,10 @@ public final class PastMoves {
         MigrationEvent event = entry.first();
         String detail = event.getDetail().isEmpty() ? "" : " (" + event.getDetail() + ")";
         String failure = entry.outcome() == PastMove.Outcome.MOVED ? null : event.getCause() + detail;
-        String way = "from " + event.getSourcePartition() + " to " + event.getTargetPartition();
-        String what = switch (entry.outcome()) {
-            case MOVED -> "Moved " + way + ".";
-            case ABORTED -> "The move " + way + " was aborted: " + failure + ".";
-            case REFUSED -> "The move " + way + " was refused: " + failure + ".";
-        };
+        Probation.End probation = Probation.endOf(
+                        event.getVerdict(), event.getState().name(), event.getCause(), event.getDetail())
+                .orElse(null);
+        String what = what(entry, probation, failure);
         String why = why(event.getTrigger(), event.getReason());
         return new PastMove(
                 event.getMigrationId(),
@@ -162,7 +164,26 @@ public final class PastMoves {
                 failure,
                 entry.bytes(),
                 entry.pauseMicros() / 1e3,
+                probation,
                 why.isEmpty() ? what : what + " " + why);
+    }
+
+    private static String what(Entry entry, Probation.@Nullable End probation, @Nullable String failure) {
+        MigrationEvent event = entry.first();
+        String way = "from " + event.getSourcePartition() + " to " + event.getTargetPartition();
+        if (probation == null) {
+            return switch (entry.outcome()) {
+                case MOVED -> "Moved " + way + ".";
+                case ABORTED -> "The move " + way + " was aborted: " + failure + ".";
+                case REFUSED -> "The move " + way + " was refused: " + failure + ".";
+            };
+        }
+        return switch (probation) {
+            case CONFIRMED -> "Moved " + way + ". Its shadow on probation was confirmed.";
+            case DROPPED ->
+                "The shadow on probation in " + event.getTargetPartition() + " was dropped: " + failure + ".";
+            case INTERRUPTED -> "The move " + way + " was aborted: " + failure + ". It was on probation.";
+        };
     }
 
     /** Returns a sentence about why a move was requested, which is empty if that is not known. */

@@ -49,6 +49,7 @@ class PastMovesTest {
                 null,
                 512,
                 9.5,
+                null,
                 "Moved from eu-1 to us-1. The planner's reason: a run of 3.");
         for (int seed = 0; seed < 20; seed++) {
             Collections.shuffle(events, new Random(seed));
