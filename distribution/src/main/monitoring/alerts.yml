@@ -156,9 +156,9 @@ groups:
           summary: 'Kafka does not accept the events of {{ $labels.instance }}, so no migration ends.'
           runbook_url: docs/runbook.md#a-server-is-unavailable
 
-      # The causes that are left out occur in normal operation, for example when the forecast demand does not come.
+      # The causes that are left out occur in normal operation, for example when a shadow on probation is dropped. Shadows that gave way to another move are subtracted.
       - alert: ForeshardMigrationsAborted
-        expr: sum by (cause) (increase(foreshard_executor_transitions_total{to="ABORTED", cause!~"DEADLINE|NOTHING_TO_MOVE|MAP_CHANGED"}[15m])) > 3
+        expr: sum by (cause) (increase(foreshard_executor_transitions_total{to="ABORTED", cause!~"DEADLINE|NOTHING_TO_MOVE|MAP_CHANGED"}[15m]) or -increase(foreshard_executor_shadows_dropped_total{cause="ABORT_REQUESTED"}[15m])) > 3
         labels: {severity: warning}
         annotations:
           summary: '{{ $value | printf "%.0f" }} migrations were aborted within 15 minutes, with the cause {{ $labels.cause }}.'

@@ -53,6 +53,8 @@ tests:
     input_series:
       - {series: 'foreshard_executor_transitions_total{to="ABORTED", cause="DEADLINE"}', values: '0+50x20'}
       - {series: 'foreshard_executor_transitions_total{to="ABORTED", cause="STORE_FAILED"}', values: '0+2x20'}
+      - {series: 'foreshard_executor_transitions_total{to="ABORTED", cause="ABORT_REQUESTED"}', values: '0+9x20'}
+      - {series: 'foreshard_executor_shadows_dropped_total{cause="ABORT_REQUESTED"}', values: '0+9x20'}
     alert_rule_test:
       - eval_time: 20m
         alertname: ForeshardMigrationsAborted

@@ -66,7 +66,8 @@ final class EtcdSession {
                 new LockClaims(client, lease, self.id()),
                 lease,
                 new ShardMap(client),
-                new CleanUpObstacles(client));
+                new CleanUpObstacles(client),
+                new ControlKeys(client, "executor " + self.id()));
     }
 
     ExecutorIdentity self() {

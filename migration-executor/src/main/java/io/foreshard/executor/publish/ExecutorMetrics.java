@@ -6,6 +6,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.Limit;
 import io.foreshard.executor.run.Limits;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /** Counts and times of one executor. Thread-safe; no customer or item in a label. */
 public final class ExecutorMetrics {
@@ -71,6 +73,8 @@ public final class ExecutorMetrics {
             .register(registry);
 
     private final Counter copiedBytes = counter("copied.bytes", "Bytes copied by migrations that were committed");
+    private final Counter shadowsConfirmed =
+            counter("shadows.confirmed", "Shadows on probation that have led to a move");
     private final Map<String, Counter> transitions = new ConcurrentHashMap<>();
 
     public ExecutorMetrics() {
@@ -79,6 +83,7 @@ public final class ExecutorMetrics {
         new ProcessorMetrics().bindTo(registry);
         // Prometheus sees no increase in a counter's first sample, so an alert would miss the first aborts of a cause.
         CAUSES_OF_ABORTS.forEach(cause -> transitions(MigrationState.ABORTED.name(), cause));
+        Stream.of(Cause.DEADLINE, Cause.NOTHING_TO_MOVE, Cause.ABORT_REQUESTED).forEach(this::shadowsDropped);
     }
 
     public void watch(SessionLease lease) {
@@ -210,6 +215,28 @@ public final class ExecutorMetrics {
             transition.pause().ifPresent(pauses::record);
             copiedBytes.increment((double) migration.copy().bytes());
         }
+        transition
+                .to()
+                .filter(to -> to == MigrationState.COOLDOWN || to == MigrationState.ABORTED)
+                .filter(to -> transition.cause() != Cause.TAKEN_OVER)
+                .flatMap(to -> Probation.endOf(
+                        migration.record().verdict().name(),
+                        to.name(),
+                        transition.cause().name(),
+                        transition.detail()))
+                .ifPresent(end -> countShadow(end, transition.cause()));
+    }
+
+    private void countShadow(Probation.End end, Cause cause) {
+        switch (end) {
+            case CONFIRMED -> shadowsConfirmed.increment();
+            case DROPPED -> shadowsDropped(cause).increment();
+            case INTERRUPTED -> {}
+        }
+    }
+
+    private Counter shadowsDropped(Cause cause) {
+        return counter("shadows.dropped", "Aborts of shadows on probation that were not needed", "cause", cause.name());
     }
 
     private Counter transitions(String to, Cause cause) {

@@ -6,6 +6,7 @@ import io.foreshard.core.migration.Cause;
 import io.foreshard.core.migration.Migration;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.MigrationObserver;
@@ -122,6 +123,10 @@ public final class MigrationReporter implements MigrationObserver {
 
     /** Reports a refused request. The result completes when the event is in Kafka. */
     public CompletableFuture<Void> refused(MigrationRequest request, String cause, String detail) {
+        MigrationEvent event = events.refused(request, cause, detail, clock.instant());
+        if (Probation.isRedundantRefusal(request.getId(), event.getState().name(), cause)) {
+            return send(event);
+        }
         LOG.info(
                 "migration {} of {}: refused, {} ({})",
                 VisibleText.of(request.getId()),
@@ -129,7 +134,7 @@ public final class MigrationReporter implements MigrationObserver {
                 cause,
                 VisibleText.of(detail));
         metrics.refused(cause);
-        return send(events.refused(request, cause, detail, clock.instant()));
+        return send(event);
     }
 
     /** Reports that the move of a whole customer is recorded. */

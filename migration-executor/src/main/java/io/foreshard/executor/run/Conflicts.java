@@ -3,8 +3,10 @@ package io.foreshard.executor.run;
 import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.migration.Conflict;
 import io.foreshard.core.migration.MigrationRecord;
+import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
+import io.foreshard.core.migration.Verdict;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,7 +16,10 @@ import java.util.function.Function;
  *
  * @param endCooldown ends the cooldown of a migration if this executor can, and answers whether it is over
  */
-record Conflicts(ControlPlane plane, Function<MigrationRecord, CompletableFuture<Boolean>> endCooldown) {
+record Conflicts(
+        ControlPlane plane,
+        ForeignShadows foreignShadows,
+        Function<MigrationRecord, CompletableFuture<Boolean>> endCooldown) {
 
     /** Does what {@link Conflict} decides for an existing record. */
     CompletableFuture<StartResult> judge(StoredRecord existing, MigrationRecord wanted) {
@@ -51,7 +56,11 @@ record Conflicts(ControlPlane plane, Function<MigrationRecord, CompletableFuture
     /** Why the record could not be created; a request that was fulfilled before is no refusal. */
     CompletableFuture<StartResult> refusal(MigrationRecord wanted, Signal why) {
         if (why instanceof Signal.Seen seen && seen.current().isPresent()) {
-            return judge(seen.current().get(), wanted);
+            StoredRecord existing = seen.current().get();
+            return judge(existing, wanted)
+                    .thenCompose(judged -> judged.isInProgress()
+                            ? judgeForeign(existing, wanted, judged)
+                            : CompletableFuture.completedFuture(judged));
         }
         String detail = why instanceof Signal.Declined declined ? declined.why() : "the record vanished";
         return plane.map()
@@ -59,5 +68,17 @@ record Conflicts(ControlPlane plane, Function<MigrationRecord, CompletableFuture
                 .thenApply(entry -> entry.flatMap(MapEntry::migrationId).equals(Optional.of(wanted.migrationId()))
                         ? StartResult.REPEATED
                         : StartResult.mapChanged(detail));
+    }
+
+    /** A probation in the hands of another executor gives way too, and the request waits while its shadow is being dropped. */
+    private CompletableFuture<StartResult> judgeForeign(
+            StoredRecord existing, MigrationRecord wanted, StartResult refusal) {
+        MigrationRecord record = existing.record();
+        if (ShadowRules.decides(wanted, record)) {
+            return foreignShadows.decide(existing, wanted);
+        }
+        return record.verdict() == Verdict.PROBATION && record.state() == MigrationState.ABORTING
+                ? plane.obstacles().read(record).thenApply(obstacle -> obstacle.isEmpty() ? StartResult.LATER : refusal)
+                : CompletableFuture.completedFuture(refusal);
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.LockClaims;
 import io.foreshard.controlplane.migrations.MigrationRecords;
@@ -14,4 +15,5 @@ public record ControlPlane(
         LockClaims claims,
         SessionLease lease,
         ShardMap map,
-        CleanUpObstacles obstacles) {}
+        CleanUpObstacles obstacles,
+        ControlKeys controls) {}

@@ -168,7 +168,7 @@ public final class Limits {
                 : Optional.of(new Hold(delay, Optional.of(slower ? Limit.STORE_LATENCY : Limit.COPY_BYTES_PER_SECOND)));
     }
 
-    private double bytesPerSecond() {
+    double bytesPerSecond() {
         long limit = controls.get()
                 .limit(ControlKeys.COPY_BYTES_PER_SECOND)
                 .orElse(settings.executor().copyBytesPerSecond());

@@ -13,9 +13,9 @@ import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.MigrationState;
 import io.foreshard.core.migration.ParkedRecord;
 import io.foreshard.core.migration.Phase;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Signal;
 import io.foreshard.core.migration.StoredRecord;
-import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.policy.PolicyCompliance;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Callbacks;
@@ -84,7 +84,7 @@ public final class MigrationRunner implements AutoCloseable {
             MigrationObserver observer) {
         this.plane = plane;
         this.limits = limits;
-        this.conflicts = new Conflicts(plane, this::endCooldown);
+        this.conflicts = new Conflicts(plane, new ForeignShadows(plane.controls(), stores), this::endCooldown);
         timer.setRemoveOnCancelPolicy(true);
         InstantSource clock = InstantSource.system();
         this.context = new RunnerContext(
@@ -200,6 +200,13 @@ public final class MigrationRunner implements AutoCloseable {
             result.accept(StartResult.REPEATED);
             return;
         }
+        boolean addsShadow = Probation.isRequestId(record.migrationId()) && !running.containsKey(record.item());
+        Optional<StartResult> refusal =
+                addsShadow ? ShadowRules.refusalOfAnother(list(), limits.bytesPerSecond()) : Optional.empty();
+        refusal.ifPresentOrElse(result, () -> begin(record, heldBy, result));
+    }
+
+    private void begin(MigrationRecord record, Optional<Limit> heldBy, Consumer<StartResult> result) {
         Bookkeeping listener = new Bookkeeping(record, result);
         RunningMigration migration = new RunningMigration(context, listener, heldBy);
         RunningMigration other = running.putIfAbsent(record.item(), migration);
@@ -222,12 +229,9 @@ public final class MigrationRunner implements AutoCloseable {
             if (judged.kind() == StartResult.Kind.LATER && own.isCooling()) {
                 own.halt(); // parked for its reverse
             }
-            if (judged.kind() == StartResult.Kind.REFUSED && confirms(wanted, stored.get())) {
-                own.accept(new Signal.Promoted());
-            }
-            if (judged.isInProgress() && overrules(wanted, own)) {
-                own.accept(new Signal.Abort("demand has come from elsewhere, see migration " + wanted.migrationId()));
-                return StartResult.LATER;
+            if (judged.isInProgress()
+                    && ShadowRules.decides(wanted, stored.get().record())) {
+                return endProbation(own, wanted, judged);
             }
             if (judged.isInProgress() && isAboutToEnd(own, stored.get().record(), wanted)) {
                 own.accept(new Signal.Evict());
@@ -237,14 +241,16 @@ public final class MigrationRunner implements AutoCloseable {
         });
     }
 
-    /** Returns whether a confident request names another target than a migration on probation. */
-    private static boolean overrules(MigrationRecord wanted, RunningMigration own) {
-        return wanted.verdict() == Verdict.CONFIDENT
-                && own.migration()
-                        .filter(at -> !at.isCertain() && at.state() == MigrationState.SHADOWING)
-                        .filter(at -> !at.target().equals(wanted.target()))
-                        .filter(at -> at.record().sourceHome().equals(wanted.sourceHome()))
-                        .isPresent();
+    /** If the shadow is being dropped, for this request or just before it, the request starts afterwards. */
+    private static StartResult endProbation(RunningMigration own, MigrationRecord wanted, StartResult inProgress) {
+        Migration at = own.migration().orElseThrow();
+        if (at.target().equals(wanted.target())) {
+            own.accept(new Signal.Promoted());
+        } else if (ShadowRules.isUnconfirmed(at)) {
+            own.accept(new Signal.Abort(Probation.OVERRULED + ", see migration " + wanted.migrationId()));
+            return StartResult.LATER;
+        }
+        return at.phase() == Phase.DECIDING_ABORT ? StartResult.LATER : inProgress;
     }
 
     /**
@@ -261,13 +267,6 @@ public final class MigrationRunner implements AutoCloseable {
                         .plus(MAX_CLEAN_UP_WAIT)
                         .isAfter(context.clock().instant());
         return continues && progresses && own.obstacle().isEmpty();
-    }
-
-    /** Returns whether a confident request names the same target as a migration on probation. */
-    private static boolean confirms(MigrationRecord wanted, StoredRecord existing) {
-        return wanted.verdict() == Verdict.CONFIDENT
-                && wanted.target().equals(existing.record().target())
-                && wanted.sourceHome().equals(existing.record().sourceHome());
     }
 
     /** Passes a result on. If there is none, nothing has happened, and the request is tried again. */
@@ -403,6 +402,7 @@ public final class MigrationRunner implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+        conflicts.foreignShadows().close();
         running.values().forEach(RunningMigration::halt);
         running.clear();
     }

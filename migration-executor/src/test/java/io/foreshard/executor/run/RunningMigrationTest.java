@@ -8,6 +8,7 @@ import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.EtcdOptions;
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.controlplane.migrations.CleanUpObstacles;
 import io.foreshard.controlplane.migrations.LockClaims;
@@ -182,7 +183,8 @@ class RunningMigrationTest {
                 new LockClaims(etcd, lease, "executor-2"),
                 lease,
                 new ShardMap(etcd),
-                new CleanUpObstacles(etcd));
+                new CleanUpObstacles(etcd),
+                new ControlKeys(etcd));
         MigrationLimits limits = new MigrationLimits(
                 Duration.ofMinutes(5), Duration.ZERO, Duration.ofSeconds(1), 1, 3, 16 << 10, FREEZE_DEADLINE, 8);
         ExecutorConfiguration executor = new ExecutorConfiguration(

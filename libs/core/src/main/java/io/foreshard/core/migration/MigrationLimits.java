@@ -28,6 +28,11 @@ public record MigrationLimits(
 
     private static final int MAX_INTERVALS = 8;
 
+    /** Each look sends the whole value, so every so many bytes of it add an interval to the longest pause. */
+    private static final long BYTES_PER_INTERVAL = 8 << 10;
+
+    private static final int MAX_INTERVALS_IF_LARGE = 32;
+
     public static final MigrationLimits DEFAULTS = new MigrationLimits(
             Duration.ofSeconds(30),
             Duration.ofSeconds(30),
@@ -56,10 +61,12 @@ public record MigrationLimits(
 
     /**
      * When a shadow is looked at again. Demand that was expected shows up early or late; the longer it has not, the less a short
-     * interval gains: an eighth of the wait so far, at least the configured interval and at most {@value #MAX_INTERVALS} of them.
+     * interval gains: an eighth of the wait so far, at least the configured interval and at most {@value #MAX_INTERVALS} of them, or
+     * {@value #MAX_INTERVALS_IF_LARGE} for a large value.
      */
-    Duration refreshAfter(Duration waited) {
-        Duration longest = shadowInterval.multipliedBy(MAX_INTERVALS);
+    Duration refreshAfter(Duration waited, long bytes) {
+        Duration longest = shadowInterval.multipliedBy(
+                Math.min(MAX_INTERVALS_IF_LARGE, MAX_INTERVALS + bytes / BYTES_PER_INTERVAL));
         Duration patient = waited.dividedBy(8);
         return patient.compareTo(longest) > 0
                 ? longest

@@ -212,7 +212,9 @@ public final class MigrationProtocol {
         if (at.phase() != Phase.WAITING) {
             return Optional.of(at.abortAt());
         }
-        Instant refresh = at.phaseSince().plus(limits.refreshAfter(Duration.between(at.stateSince(), at.phaseSince())));
+        Duration waited = Duration.between(at.stateSince(), at.phaseSince());
+        Instant refresh =
+                at.phaseSince().plus(limits.refreshAfter(waited, at.copy().size()));
         return Optional.of(refresh.isBefore(at.abortAt()) ? refresh : at.abortAt());
     }
 

@@ -178,7 +178,7 @@ class MigrationTableTest {
         boolean foreign = random.nextInt(12) == 0;
         boolean empty = random.nextInt(12) == 0;
         long version = random.nextInt(4) == 0 ? 4 : 3;
-        boolean deleted = at.phase() == Phase.READING && random.nextInt(20) == 0;
+        boolean deleted = (at.phase() == Phase.READING || at.phase() == Phase.OBSERVING) && random.nextInt(20) == 0;
         long behind = random.nextInt(3) == 0 ? 1 : 0;
         return new Signal.Read(
                 at.ticket(),
