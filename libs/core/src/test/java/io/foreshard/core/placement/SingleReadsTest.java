@@ -116,11 +116,13 @@ class SingleReadsTest {
         assertEquals(List.of(Verdict.PROBATION), verdicts());
     }
 
-    /** With writes between them, the reads look like a habit. Without any, they look like one long run. */
+    /** With writes between them, the reads look like a habit. Without any, they look like one long run. Slow answers make a move look cheap. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 20})
     void aNightlyReportNeverMovesAKey(int writesPerDay) {
+        planner.roundTripsPerAccess = 5;
         Key key = settled();
+        key.item.score = 0.5;
         for (int day = 1; day <= 30; day++) {
             key.waitUntil(Fixture.START.plus(Duration.ofDays(day)));
             key.read(US);
@@ -215,17 +217,19 @@ class SingleReadsTest {
 
         private RunObservation next(Region from) {
             if (run == null) {
-                return new RunObservation(from, now, now, 1, null);
+                return new RunObservation(from, now, now, 1, null, planner.roundTripsPerAccess);
             }
             if (run.region().equals(from)) {
-                return new RunObservation(from, run.start(), now, run.length() + 1, run.previousOrNull());
+                return new RunObservation(
+                        from, run.start(), now, run.length() + 1, run.previousOrNull(), planner.roundTripsPerAccess);
             }
             return new RunObservation(
                     from,
                     now,
                     now,
                     1,
-                    new RunObservation.PreviousRun(run.region(), run.start(), run.lastAccess(), run.length()));
+                    new RunObservation.PreviousRun(run.region(), run.start(), run.lastAccess(), run.length()),
+                    planner.roundTripsPerAccess);
         }
 
         private void take(List<PlacementDecision> decisions) {
