@@ -12,6 +12,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.capacity.PartitionState;
 import io.foreshard.core.forecast.ExpectedDemand;
+import io.foreshard.core.mobility.AnswerTally;
 import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.PlacementDecision.Prefetch;
 import io.foreshard.core.placement.Standing.Cause;
@@ -21,6 +22,7 @@ import io.foreshard.core.policy.OperatorPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +62,13 @@ class ThresholdDeciderTest {
         assertEquals(
                 2, fixture.decisions.stream().filter(Prefetch.class::isInstance).count());
         assertRequested();
+    }
+
+    @Test
+    void aRegionThatOnlyReadsGetsTheItemToo() {
+        fixture.item.need.observe(new AnswerTally(0, 0, true, Map.of(US, new AnswerTally.Row(100, 1, 1, 0, 100))));
+        score(0.5, 1, 9);
+        assertRequested("PROBATION us");
     }
 
     @Test
