@@ -111,6 +111,12 @@ final class DemoOptions {
             description = "Set an option of foreshard.yaml; may be repeated.")
     Map<String, String> settings = new LinkedHashMap<>();
 
+    @Option(
+            names = "--no-wait",
+            description = "Begin as soon as the stack is ready, and not on a Monday at 0:00 of the compressed time. "
+                    + "The result then varies more.")
+    boolean noWait;
+
     @Option(names = "--stay", description = "Leave the stack running after the report, until Ctrl-C.")
     boolean stay;
 

@@ -1,7 +1,6 @@
 package io.foreshard.stack.demo;
 
 import io.foreshard.core.Region;
-import io.foreshard.core.TimeScale;
 import io.foreshard.stack.RegionDistances;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.shop.Shop;
@@ -38,9 +37,6 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             .map(Region::new)
             .toList();
 
-    /** The start of a Monday, so that days and hours of the replay read easily. */
-    private static final Instant EVENT_ORIGIN = Instant.parse("2026-01-05T00:00:00Z");
-
     /**
      * The same workload for every policy.
      *
@@ -59,7 +55,7 @@ record DemoPlan(Workload workload, double factor, StackOptions stack) {
             // Items move several times as often as the customers of the shop.
             stack.executors = options.tables ? 1 : 2;
 
-            stack.timeScale = new TimeScale(Instant.now(), EVENT_ORIGIN, factor);
+            stack.timeScale = ReplayStart.timeScale(Instant.now(), factor);
             stack.settings.putAll(settings(options, policy, factor));
             stack.settings.putAll(options.tables ? Shop.SETTINGS : Map.of());
             stack.settings.putAll(options.settings);

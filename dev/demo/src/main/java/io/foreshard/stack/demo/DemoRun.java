@@ -21,7 +21,6 @@ import java.io.PrintStream;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +76,7 @@ final class DemoRun {
                 Resources open = new Resources()) {
             Optional<ShopPages> shop = options.tables ? Optional.of(startShop(open)) : Optional.empty();
             Replayer replayer = open.add(new Replayer(clients(shop), timeScale));
-            Instant start = start();
+            Instant start = awaitPreparation();
             teach(open.add(new AccessHistory(configuration)), start);
             if (shop.isPresent()) {
                 out.println("Opening the customers' accounts");
@@ -148,18 +147,24 @@ final class DemoRun {
         return () -> new SidecarConnections(sidecars, failures);
     }
 
-    /** Returns when the replay begins: at the first full hour of event time by which the customers will have been created and the history learned. */
-    private Instant start() {
+    /** Waits until just the time is left to create the customers and learn the history, and returns when the replay begins. */
+    private Instant awaitPreparation() throws InterruptedException {
         int customers = plan.workload().firstRegions().size();
         Duration creating = options.tables
                 ? NEW_ACCOUNT.multipliedBy(customers)
                 : Duration.ofSeconds(customers / Replayer.WORKERS + 3);
         Instant ready = Instant.now().plus(creating).plus(plan.workload().past().isEmpty() ? LOADING : LEARNING);
         TimeScale timeScale = configuration.timeScale();
-        Instant eventTime = timeScale.toEventTime(ready);
-        Duration toFullHour = timeScale.toClockDuration(Duration.between(
-                eventTime, eventTime.truncatedTo(ChronoUnit.HOURS).plus(1, ChronoUnit.HOURS)));
-        return toFullHour.compareTo(LOADING) <= 0 ? ready.plus(toFullHour) : ready;
+        if (options.noWait) {
+            return ReplayStart.onTheHour(timeScale, ready);
+        }
+        Instant start = ReplayStart.onMonday(timeScale, ready);
+        Duration spare = Duration.between(ready, start);
+        out.printf(
+                "Waiting %d s, so that every run begins at the same time of its week; --no-wait skips this%n",
+                spare.toSeconds());
+        TimeUnit.MILLISECONDS.sleep(spare.toMillis());
+        return start;
     }
 
     private void teach(AccessHistory history, Instant start) {

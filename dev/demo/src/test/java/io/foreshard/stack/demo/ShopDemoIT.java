@@ -29,6 +29,7 @@ class ShopDemoIT {
                 .registerConverter(Duration.class, Demo::duration)
                 .execute(
                         "--tables",
+                        "--no-wait",
                         "--duration=30s",
                         "--customers=40",
                         "--rate=30",
