@@ -153,9 +153,9 @@ class RealTrafficIT {
         }
     }
 
-    /** This test comes late, because its shared customer teaches the planner to wait for longer runs, which a slow item cannot bring within a minute. */
+    /** This test comes first, so that the others show that its shared customer does not slow down their moves. */
     @Test
-    @Order(Order.DEFAULT + 1)
+    @Order(1)
     @SuppressWarnings("try") // the tail only has to be open
     @Tag("release")
     void customersFollowTheLogsOfTwoNginxAlthoughOneShipperBatchesAndRestarts() throws Exception {
@@ -198,9 +198,7 @@ class RealTrafficIT {
         }
     }
 
-    /** Its commuter and its readers would teach the planner patience too. */
     @Test
-    @Order(Order.DEFAULT + 2)
     @SuppressWarnings("try") // the tail only has to be open
     @Tag("release")
     void theLedgerAgreesWithWhatClientsMeasureAgainstTwinsInTheControlGroup() throws Exception {

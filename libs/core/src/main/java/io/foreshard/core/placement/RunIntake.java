@@ -40,7 +40,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         item.price.measureAccess(run.roundTripsPerAccess());
         reclassify(item);
         long delayMillis = delayMillis(last, nowMillis);
-        run.previous().ifPresent(previous -> finish(item, previous, nowMillis, delayMillis));
+        run.previous().ifPresent(previous -> finish(item, previous, start, nowMillis, delayMillis));
         int region = item.touch(run.region(), nowMillis);
         boolean same = progress.isSameRun(region, start);
         if (same && run.length() <= progress.length()) {
@@ -62,7 +62,8 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
     }
 
     /** Books the tail of the previous run, which no record has reported yet. */
-    private void finish(ItemPlacement item, PreviousRun previous, long nowMillis, long delayMillis) {
+    private void finish(
+            ItemPlacement item, PreviousRun previous, long nextStartMillis, long nowMillis, long delayMillis) {
         RunProgress progress = item.run;
         long start = previous.start().toEpochMilli();
         long end = previous.end().toEpochMilli();
@@ -82,13 +83,22 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             // An item's first run began with the log, and not with a visit, so it says nothing about the length of
             // visits.
             if (item.learned.moveInputs.hasFinishedRun()) {
-                boolean main = region == item.virtual.mainRegion();
-                item.dwell.add(main, previous.length(), DwellTable.ITEM_FADE);
-                if (item.virtual.teaches() && !progress.endsWithSingleRead()) {
-                    population.dwell.add(main, previous.length(), Population.RUN_FADE);
-                }
+                endVisit(item, region, previous.length(), nextStartMillis - start);
             }
             item.learned.moveInputs.endRun(region, previous.length(), end);
+        }
+    }
+
+    private void endVisit(ItemPlacement item, int region, long length, long turnMillis) {
+        boolean main = region == item.virtual.mainRegion();
+        item.dwell.add(main, length, DwellTable.ITEM_FADE);
+        if (item.run.endsWithSingleRead()) {
+            return;
+        }
+        item.virtual.endRun(length, turnMillis, prices(item));
+        // Short runs end first, so even a few of a contended item would hide the visits that still last.
+        if (item.virtual.teaches(experience(item)) && !item.virtual.isContended()) {
+            population.dwell.add(main, length, Population.RUN_FADE);
         }
     }
 
@@ -142,11 +152,20 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         }
     }
 
-    /** Lets the item start anew among the items of its price, if that has changed much. */
+    /**
+     * Puts the item among the items of its price if that has changed much, and takes along what was learned.
+     *
+     * <p>A change of region costs about an access and a move. If the price falls, past costs shrink in that proportion, or they would outweigh the coming ones. If
+     * it rises they do not grow, so one expensive move can outweigh all that cheap ones have gained.
+     */
     void reclassify(ItemPlacement item) {
+        Experience former = experience(item);
+        double formerMove = item.price.moveOfClass(configured);
         if (item.price.reclassify(configured, item.prices(configured, moveCostPerMiB))) {
+            double weight = Math.min(1, (1 + item.price.moveOfClass(configured)) / (1 + formerMove));
+            experience(item).inherit(former, weight);
             item.learned.restart();
-            item.virtual.restart(prices(item), experience(item));
+            item.virtual.reprice(weight, prices(item), experience(item));
         }
     }
 

@@ -47,7 +47,7 @@ public final class Fixture {
             Map.of(partition(EU), EU, partition(US), US, partition(AP), AP));
     final PolicySet policies = new PolicySet();
     final PartitionBoard board = new PartitionBoard(0.9);
-    final Population population = new Population();
+    final Population population;
     final PlacementConstraints constraints;
     final PlacementDecider decider;
     ItemPlacement item = ItemPlacement.create(ITEM, new Home(partition(EU), 1), EU, START);
@@ -68,6 +68,16 @@ public final class Fixture {
     }
 
     Fixture(PlacementSettings settings, double controlShare) {
+        this(settings, controlShare, new Population());
+    }
+
+    /** Creates another item of the same planner. */
+    Fixture(Population population) {
+        this(SETTINGS, 0, population);
+    }
+
+    private Fixture(PlacementSettings settings, double controlShare, Population population) {
+        this.population = population;
         constraints = new PlacementConstraints(topology, new ControlGroup("test", controlShare), policies, board);
         decider = PlacementDecider.of(settings, constraints, population);
     }

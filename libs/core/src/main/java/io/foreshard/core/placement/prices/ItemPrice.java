@@ -43,6 +43,11 @@ public final class ItemPrice {
         return priceClass;
     }
 
+    /** Returns how many remote accesses a move is worth in the middle of the item's class. */
+    public double moveOfClass(RegionPrices configured) {
+        return configured.move() * Math.exp(priceClass * LOG_CLASS_RATIO);
+    }
+
     /** Puts the item into the class of its own price, and returns whether that is another class than before. */
     public boolean reclassify(RegionPrices configured, RegionPrices own) {
         double exact = Math.min(MAX_CLASS, Math.log(own.move() / configured.move()) / LOG_CLASS_RATIO);

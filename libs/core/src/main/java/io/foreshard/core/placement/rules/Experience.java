@@ -20,10 +20,14 @@ public final class Experience {
      */
     private static final double PRIOR_CHANGES = 10;
 
-    private static final double HANDICAP_MOVES = 0.1;
+    /** Together this is more than the one move that an item wastes before its {@link Contention} is known. */
+    private static final double HANDICAP_MOVES = 0.15;
 
     /** The learned rule is better than its record, which includes the time when it knew less. Its cost counts this much less once it has many examples. */
     private static final double LEARNED_DISCOUNT = 0.1;
+
+    /** What another price class has shown counts as at most this many changes, so that a class soon goes by its own. */
+    private static final double MAX_INHERITED_CHANGES = 100;
 
     private static final double HALF_DISCOUNT_EXAMPLES = 500;
     private static final double MOVE_TIME_FADE = 0.99;
@@ -48,6 +52,11 @@ public final class Experience {
         }
     }
 
+    /** Returns the changes of region behind the costs, faded like them. */
+    double changes() {
+        return changes;
+    }
+
     public double costPerChange(Rule rule, double movePrice) {
         double handicap = rule == Rule.AHEAD_BY_HABIT || rule == Rule.FOLLOW_LAST
                 ? 0
@@ -66,6 +75,25 @@ public final class Experience {
     /** Returns how long a move takes in event time, or 0 before the first one. It is a geometric mean, so a move that an operator held for hours counts little. */
     public long moveMillis() {
         return Math.round(Math.expm1(logMoveMillisSum / Math.max(1, movesTimed)));
+    }
+
+    /**
+     * Fills up what this class does not know yet from the class that an item has just left. The regression is not taken over, because it predicts costs at the
+     * other price.
+     *
+     * @param weight what the other class's costs count in this one
+     */
+    public void inherit(Experience other, double weight) {
+        double missing = Math.min(MAX_INHERITED_CHANGES, other.changes) - changes;
+        if (missing > 0) {
+            for (int rule = 0; rule < ruleCosts.length; rule++) {
+                ruleCosts[rule] += other.ruleCosts[rule] * weight * missing / other.changes;
+            }
+            changes += missing;
+        }
+        if (movesTimed == 0 && other.movesTimed > 0) {
+            bookMove(other.moveMillis());
+        }
     }
 
     /** Adds what another instance has learned. */

@@ -73,7 +73,7 @@ public final class LearnedRule {
         Choice choice = new Choice(item, plan, prices, shared);
         comparisons.forEach(comparison -> comparison.follow(choice::next, prices.move()));
         learn(shared);
-        if (item.virtual.teaches()) {
+        if (item.virtual.teaches(shared)) {
             open(choice, place);
             open(choice, moveInputs.lastOr(place));
             open(choice, item.virtual.mainRegion());

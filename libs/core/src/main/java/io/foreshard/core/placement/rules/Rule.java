@@ -37,7 +37,7 @@ public enum Rule {
     /** The patience of a rule that never follows by counting. */
     public static final long ENDLESS = Long.MAX_VALUE;
 
-    /** The lengths above suit a move of this price, in remote accesses. For a higher price they grow in proportion. */
+    /** The lengths above suit a move of this price, in remote accesses. They grow and shrink with the price, down to one access. */
     private static final double USUAL_MOVE_PRICE = 3;
 
     private final int index;
@@ -73,7 +73,7 @@ public enum Rule {
         if (toMainRegion && atHome < away) {
             return atHome;
         }
-        return Run.milestoneOf(Math.round(away * Math.max(1, movePrice / USUAL_MOVE_PRICE)));
+        return Run.milestoneOf(Math.max(1, Math.round(away * movePrice / USUAL_MOVE_PRICE)));
     }
 
     /** Describes the rule to an operator. */
@@ -86,7 +86,10 @@ public enum Rule {
         long patience = patience(false, movePrice);
         String follow = patience == 1 ? "follow the first access" : "follow after " + patience + " accesses in a row";
         return switch (foresight) {
-            case NONE -> atHome < away ? follow + ", or after the first from the region that uses it most" : follow;
+            case NONE ->
+                atHome < away && patience > 1
+                        ? follow + ", or after the first from the region that uses it most"
+                        : follow;
             case BY_HABIT -> follow + ", or a daily or weekly habit ahead of it";
             case WHEN_SURE -> "move ahead when the forecast is sure, otherwise " + follow;
             case BY_PLAN -> "move ahead by the forecast, otherwise " + follow;

@@ -28,6 +28,9 @@ public final class VirtualPlacements {
     /** An item teaches the others with at most this many changes per hour, so that a few hot items do not set the rules for all. */
     private static final int MAX_SHARED_CHANGES_PER_HOUR = 20;
 
+    /** An item under {@link Contention} stops teaching when all its changes exceed this share of those that its price class remembers. */
+    private static final double MAX_CONTENDED_SHARE = 0.1;
+
     private static final double VISITS_HALF_LIFE_MILLIS = 365 * 86_400_000.0;
     private static final double TIE = 1e-6;
 
@@ -52,6 +55,7 @@ public final class VirtualPlacements {
 
     private final WorkFunction work = new WorkFunction();
     private final Guard guard = new Guard();
+    private final Contention contention = new Contention();
     private Rule elected = Rule.AHEAD_BY_HABIT;
 
     /** The event time of the latest access that is booked. */
@@ -135,8 +139,23 @@ public final class VirtualPlacements {
     }
 
     /** Returns whether what happens to the item now may teach the other items. */
-    public boolean teaches() {
-        return changesInHour <= MAX_SHARED_CHANGES_PER_HOUR;
+    public boolean teaches(Experience shared) {
+        return changesInHour <= MAX_SHARED_CHANGES_PER_HOUR
+                && (!isContended() || changes <= MAX_CONTENDED_SHARE * shared.changes());
+    }
+
+    /** Returns whether several regions use the item at the same time. */
+    public boolean isContended() {
+        return contention.isPresent();
+    }
+
+    /**
+     * Books a finished visit.
+     *
+     * @param turnMillis from its first access to the first access of the next run
+     */
+    public void endRun(long length, long turnMillis, AccessCosts prices) {
+        contention.endRun(length, turnMillis, prices);
     }
 
     /** Marks the regions in which a rule that goes by the forecast has the item. */
@@ -329,7 +348,7 @@ public final class VirtualPlacements {
     }
 
     private void teach(boolean change, double[] paid, Experience shared) {
-        if (teaches()) {
+        if (teaches(shared)) {
             shared.book(change, paid);
         }
     }
@@ -342,8 +361,9 @@ public final class VirtualPlacements {
     Rule cheapest(Rule[] candidates, AccessCosts prices, Experience shared) {
         Rule best = candidates[0];
         double least = Double.POSITIVE_INFINITY;
+        double weight = weightOfOthers(prices, shared);
         for (Rule rule : candidates) {
-            double cost = costs[rule.index()] + SHARED_WEIGHT_CHANGES * shared.costPerChange(rule, prices.move());
+            double cost = costs[rule.index()] + weight * shared.costPerChange(rule, prices.move());
             if (cost < least - TIE) {
                 least = cost;
                 best = rule;
@@ -352,9 +372,24 @@ public final class VirtualPlacements {
         return best;
     }
 
-    /** The item's price has changed so much that its past costs say nothing about the rules any more. */
-    public void restart(AccessCosts prices, Experience shared) {
-        Arrays.fill(costs, 0);
+    /** Where other items gain by following the first access, their experience would only make a contended item commute. */
+    private double weightOfOthers(AccessCosts prices, Experience shared) {
+        boolean misleading = isContended()
+                && shared.costPerChange(Rule.FOLLOW_LAST, prices.move())
+                        < shared.costPerChange(Rule.WORK_FUNCTION, prices.move());
+        return misleading ? 0 : SHARED_WEIGHT_CHANGES;
+    }
+
+    /**
+     * The item has entered another price class. It keeps its rules' costs, since a habit or a good forecast does not depend on the price. The reserves were booked
+     * with the former class, and must not be paid back to this one.
+     *
+     * @param weight what the past costs count from now on
+     */
+    public void reprice(double weight, AccessCosts prices, Experience shared) {
+        for (int rule = 0; rule < RULES; rule++) {
+            costs[rule] = (float) ((costs[rule] - reserves[rule]) * weight);
+        }
         Arrays.fill(reserves, 0);
         elect(prices, shared);
     }
@@ -383,7 +418,8 @@ public final class VirtualPlacements {
         out.writeLong(bookedMillis);
         out.writeLong(changes);
         out.writeInt(changesInHour);
-        out.writeBoolean(heldBack);
+        // Earlier releases wrote only the lowest bit, so their items are read as not contended.
+        out.writeByte(contention.toBits() << 1 | (heldBack ? 1 : 0));
     }
 
     public void readFrom(DataInput in, StoredRules stored) throws IOException {
@@ -401,7 +437,9 @@ public final class VirtualPlacements {
         bookedMillis = in.readLong();
         changes = in.readLong();
         changesInHour = in.readInt();
-        heldBack = in.readBoolean();
+        int flags = in.readUnsignedByte();
+        heldBack = (flags & 1) != 0;
+        contention.restore(flags >> 1);
     }
 
     private static void readByRule(DataInput in, StoredRules stored, float[] values) throws IOException {
