@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Analyzer and planner with the shipped defaults, on seven weeks of one customer with a habit. Missed arrivals are counted from the fourth week on, and moves
- * in vain from the second. Each limit names the days that nobody could foresee, and leaves one more for chance.
+ * in vain over all weeks. Each limit names the days that nobody could foresee, and leaves one more for chance.
  */
 class HabitsSimulationTest {
 
@@ -76,21 +76,15 @@ class HabitsSimulationTest {
         ServedArrivals served = ServedArrivals.of(log, moves);
         String figures = served + " with " + moves.size() + " moves";
         assertTrue(served.fromFourthWeek().arrivals() - served.fromFourthWeek().ahead() <= missedArrivals + 1, figures);
-        long laterMoves =
-                moves.stream().filter(move -> move.timeMillis() > at(7, 1)).count();
-        AccessLog firstWeek = AccessLog.of(accesses.stream()
-                .filter(access -> access.timestampMillis() <= at(7, 1))
-                .toList());
-        long laterArrivals = served.all().arrivals()
-                - ServedArrivals.of(firstWeek, List.of()).all().arrivals();
-        assertTrue(laterMoves <= laterArrivals + 2 * (movesInVain + 1), figures);
+        assertTrue(moves.size() <= served.all().arrivals() + 2 * (movesInVain + 1), figures);
     }
 
+    /** The move in vain is that of the first Saturday, here and below. */
     @ParameterizedTest
     @CsvSource({"8.3", "23.6"})
     void aCommuterIsServedAheadByDayAndOverMidnight(double hour) {
         commute(WORKING_DAYS, day -> hour);
-        assertAtMost(0, 0);
+        assertAtMost(0, 1);
     }
 
     @Test
@@ -110,14 +104,14 @@ class HabitsSimulationTest {
     void aChangeOfClocksCostsNoMove(ZoneId zone, LocalDate firstDay, int missed) {
         monday = firstDay.atStartOfDay(zone);
         commute(WORKING_DAYS, day -> 8.3);
-        assertAtMost(missed, 0);
+        assertAtMost(missed, 1);
     }
 
     @ParameterizedTest
     @CsvSource({"1", "7", "14", "100"})
     void anAbsenceCostsOneMoveAndOneArrivalHoweverLongItLasts(int days) {
         commute(WORKING_DAYS.and(day -> day < 22 || day >= 22 + days), day -> 8.3);
-        assertAtMost(1, 1);
+        assertAtMost(1, 2);
     }
 
     /** The new time is known after three days, and the old one can be too early on the first. */
@@ -125,7 +119,7 @@ class HabitsSimulationTest {
     @CsvSource({"6.8", "9.8"})
     void aHabitThatChangesItsTimeIsLearnedAgain(double newHour) {
         commute(WORKING_DAYS, day -> day < 28 ? 8.3 : newHour);
-        assertAtMost(6, 2);
+        assertAtMost(6, 3);
     }
 
     /** A tenth of the 84 arrivals may come before the move, since no journey lies between two shifts. */
@@ -136,7 +130,7 @@ class HabitsSimulationTest {
             stay(OFFICE, day, 8.4, 16.4);
             stay(THIRD, day, 16.4, 24.4);
         }
-        assertAtMost(7, 0);
+        assertAtMost(7, 1);
     }
 
     /** Before the last trip, only one region has used the item for two weeks. */

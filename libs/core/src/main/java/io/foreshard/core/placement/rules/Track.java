@@ -36,6 +36,11 @@ public final class Track {
         return ahead;
     }
 
+    /** Returns whether the track has moved ahead to another place than this. Unlike {@link #isAhead}, that still holds after the real item has followed it. */
+    boolean awaitsAccessElsewhere(int region) {
+        return place != region && (ahead || unpaid > 0);
+    }
+
     boolean hasPaidToBeAt(int region) {
         return place == region && unpaid == 0;
     }

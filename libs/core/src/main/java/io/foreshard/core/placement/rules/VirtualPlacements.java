@@ -200,7 +200,7 @@ public final class VirtualPlacements {
             teach(false, remember(false, reserve(-1, prices, new double[RULES])), shared);
             elect(prices, shared);
         }
-        boolean misled = track(elected).isAhead() && track(elected).place() != region;
+        boolean misled = track(elected).awaitsAccessElsewhere(region);
         boolean toMain = region == mainRegion();
         boolean beforeFirstMove =
                 changes == 1 && !change && toMain && track(Rule.FOLLOW_LAST).servedAtPlace(growth) == 0;
