@@ -63,16 +63,16 @@ class HabitsSimulationTest {
         }
     }
 
+    private static List<Comparison.Move> plan(AccessLog log) {
+        Assumptions assumptions = new Assumptions(null, Duration.ofSeconds(2));
+        return new Comparison(log, RoundTrips.alike(log.regions()), 3, assumptions, line -> {})
+                .plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
+    }
+
     /** A move in vain and its way back are two moves more than following makes. */
     private void assertAtMost(int missedArrivals, long movesInVain) {
         AccessLog log = AccessLog.of(accesses);
-        List<Comparison.Move> moves = new Comparison(
-                        log,
-                        RoundTrips.alike(log.regions()),
-                        3,
-                        new Assumptions(null, Duration.ofSeconds(2)),
-                        line -> {})
-                .plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
+        List<Comparison.Move> moves = plan(log);
         ServedArrivals served = ServedArrivals.of(log, moves);
         String figures = served + " with " + moves.size() + " moves";
         assertTrue(served.fromFourthWeek().arrivals() - served.fromFourthWeek().ahead() <= missedArrivals + 1, figures);
@@ -85,6 +85,34 @@ class HabitsSimulationTest {
     void aCommuterIsServedAheadByDayAndOverMidnight(double hour) {
         commute(WORKING_DAYS, day -> hour);
         assertAtMost(0, 1);
+    }
+
+    /** The job makes a patient rule the cheapest. The four weeks have 40 journeys, and all seven have 70. */
+    @Test
+    void aNightlyJobElsewhereDoesNotHideAHabit() {
+        commute(WORKING_DAYS, day -> 8.3);
+        for (int day = 1; day < DAYS; day++) {
+            accesses.add(new Access(at(day, 3), ITEM, THIRD, false));
+        }
+        AccessLog log = AccessLog.of(accesses);
+
+        List<Comparison.Move> moves = plan(log);
+
+        assertTrue(ServedArrivals.of(log, moves).fromFourthWeek().ahead() >= 36);
+        assertTrue(moves.size() <= 80, moves.size() + " moves");
+    }
+
+    /** Four accesses are worth less than two moves of three each. */
+    @Test
+    void aHabitOfShortVisitsIsNotWorthMoving() {
+        for (int day = 0; day < DAYS; day++) {
+            stay(HOME, day, 0, 8);
+            for (int hour = 12; hour < 16; hour++) {
+                accesses.add(new Access(at(day, hour), ITEM, OFFICE, false));
+            }
+        }
+
+        assertTrue(plan(AccessLog.of(accesses)).stream().noneMatch(move -> move.timeMillis() > at(14, 0)));
     }
 
     @Test
@@ -140,8 +168,7 @@ class HabitsSimulationTest {
             stay(day % 7 == 2 && day != 58 ? OFFICE : HOME, day, 9, 17);
         }
         AccessLog log = AccessLog.of(accesses);
-        List<Comparison.Move> moves = new Comparison(log, RoundTrips.alike(log.regions()), 3, line -> {})
-                .plan("Foreshard", SettingRecords.defaults(PlacementSettings.class));
+        List<Comparison.Move> moves = plan(log);
         assertEquals(new AheadCount(12, 12), ServedArrivals.of(log, moves).fromFourthWeek());
     }
 

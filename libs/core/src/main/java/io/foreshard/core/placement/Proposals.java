@@ -92,6 +92,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
         Optional<Obstacle> obstacle = gate.obstacle(item, target, now)
                 .or(() -> gate.obstacleOfScore(item, score(item, wish)))
                 .or(() -> obstacleOfSingleReads(item, wish))
+                .or(() -> obstacleOfShortVisits(item, wish.target(), prices))
                 .or(() -> obstacleOfNewItem(item, wish.target(), prices));
         if (obstacle.isPresent()) {
             item.virtual.holdBack(true);
@@ -110,6 +111,19 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
         boolean inUse = !wish.ahead() && item.run.comesFrom(wish.target());
         return !inUse && SingleReads.areAllFrom(item, wish.target())
                 ? Optional.of(SingleReads.obstacle(item.regions.region(wish.target())))
+                : Optional.empty();
+    }
+
+    /** A patient rule may be cheaper because of stray accesses, or because the habit's own visits are not worth the way there and back. */
+    private Optional<Obstacle> obstacleOfShortVisits(ItemPlacement item, int target, AccessCosts prices) {
+        if (!item.virtual.isLedByCostlierHabit() || target == item.virtual.mainRegion()) {
+            return Optional.empty();
+        }
+        double accesses = 1 + item.dwell.meanRemaining(/* home= */ false, 1, population.dwell);
+        String text = "its visits have about " + Numbers.format(accesses)
+                + " accesses, which do not pay for a move there and back";
+        return accesses * prices.access(item.homeIndex(), target) < 2 * prices.move()
+                ? Optional.of(new Obstacle(Standing.Cause.BENEFIT, "benefit", text, Obstacle.UNTIL_NEWS))
                 : Optional.empty();
     }
 

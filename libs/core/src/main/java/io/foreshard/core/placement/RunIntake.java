@@ -53,12 +53,21 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
             // stored state.
             long begin = progress.known() ? Math.max(start, progress.lastMillis()) : start;
             if (progress.known()) {
-                item.timetable.add(new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));
+                notePause(item, new Timetable.Pause(progress.region(), region, progress.lastMillis(), begin));
             }
             growFromStart(item, new Growth(region, 0, run.length(), Math.min(begin, last), last), delayMillis);
         }
         progress.set(region, start, last, run.length());
         return true;
+    }
+
+    /** A visit with fewer accesses than its move costs, such as that of a nightly job, is not worth moving ahead of. */
+    private void notePause(ItemPlacement item, Timetable.Pause pause) {
+        if (item.run.length() < prices(item).move()) {
+            item.timetable.addAfterShortRun(pause, item.run.startMillis());
+        } else {
+            item.timetable.add(pause);
+        }
     }
 
     /** Books the tail of the previous run, which no record has reported yet. */

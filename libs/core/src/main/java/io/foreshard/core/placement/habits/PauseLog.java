@@ -29,11 +29,29 @@ final class PauseLog {
     private final List<Pause> pauses = new ArrayList<>();
 
     void add(Pause pause) {
-        long end = wholeSeconds(pause.endMillis());
-        int from = pause.from();
-        if (!pauses.isEmpty() && end - pauses.get(pauses.size() - 1).endMillis() < MIN_STAY_MILLIS) {
-            from = pauses.remove(pauses.size() - 1).from();
+        if (!pauses.isEmpty()
+                && pause.endMillis() - pauses.get(pauses.size() - 1).endMillis() < MIN_STAY_MILLIS) {
+            addWithoutLastStay(pause);
+        } else {
+            append(pause.from(), pause);
         }
+    }
+
+    /** Returns whether the latest change has ended at this time or later. */
+    boolean hasChangedSince(long millis) {
+        return countEndedBy(wholeSeconds(millis) - 1) < pauses.size();
+    }
+
+    void addWithoutLastStay(Pause pause) {
+        append(
+                pauses.isEmpty()
+                        ? pause.from()
+                        : pauses.remove(pauses.size() - 1).from(),
+                pause);
+    }
+
+    private void append(int from, Pause pause) {
+        long end = wholeSeconds(pause.endMillis());
         if (from != pause.to()) {
             pauses.add(new Pause(from, pause.to(), wholeSeconds(pause.beginMillis()), end));
         }

@@ -65,6 +65,15 @@ public final class Timetable {
         }
     }
 
+    /** Adds a pause as if the short run before it had not happened, unless that run only continues a stay that a stray access has interrupted. */
+    public void addAfterShortRun(Pause pause, long runStartMillis) {
+        if (pause.from() != pause.to() && log.hasChangedSince(runStartMillis)) {
+            log.addWithoutLastStay(pause);
+        } else {
+            add(pause);
+        }
+    }
+
     /**
      * Returns the next pause after which accesses are expected to leave a region within about two days, among those that are not over and whose departure
      * follows the latest access.

@@ -91,7 +91,7 @@ public final class VirtualPlacements {
      *
      * <p>An election needs much evidence, because most rules win or lose by chance. A move by habit or by a sure forecast differs from following the first access
      * in nothing but its timing, so the item's own record is enough to judge it. While such a rule is ahead of accesses, it leads if it has been cheaper for this
-     * item than both that and the elected rule.
+     * item than that. A forecast must also beat the elected rule. A habit need not, since it leaves out the stray accesses by which a patient rule wins.
      */
     public Rule leader() {
         if (guard.isUp()) {
@@ -99,12 +99,18 @@ public final class VirtualPlacements {
         }
         Rule leader = elected;
         for (Rule rule : TIMED) {
-            double bar = Math.min(costs[leader.index()], costs[Rule.FOLLOW_LAST.index()]);
+            double following = costs[Rule.FOLLOW_LAST.index()];
+            double bar = rule == Rule.AHEAD_BY_HABIT ? following : Math.min(costs[leader.index()], following);
             if (track(rule).isAhead() && costs[rule.index()] < bar - MIN_GAIN) {
                 leader = rule;
             }
         }
         return leader;
+    }
+
+    /** Returns whether a habit leads although the elected rule has been cheaper. */
+    public boolean isLedByCostlierHabit() {
+        return leader() == Rule.AHEAD_BY_HABIT && costs[elected.index()] < costs[Rule.AHEAD_BY_HABIT.index()];
     }
 
     /** Returns what being in one place instead of another has already lost under optimal moves. */
