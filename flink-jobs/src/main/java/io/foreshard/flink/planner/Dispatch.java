@@ -2,6 +2,7 @@ package io.foreshard.flink.planner;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
+import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.PlacementConstraints;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
@@ -89,7 +90,12 @@ final class Dispatch {
     }
 
     private void advise(PlannedItem item, Move move, PartitionId target) {
-        if (item.advise(move.target(), move.deadline())) {
+        if (move.verdict() == Verdict.PROBATION
+                && move.predictedArrival().isEmpty()
+                && item.placement().run.endsWithSingleRead()) {
+            // It would be a shadow that may well be dropped. Further use brings advice of its own.
+            item.placement().withdrawMove();
+        } else if (item.advise(move.target(), move.deadline())) {
             metrics.movesDecided.inc();
             LOG.info("advice: {} should move to {}: {}", move.item(), target, move.reason());
             entries.add(Ledger.advice(move, now));

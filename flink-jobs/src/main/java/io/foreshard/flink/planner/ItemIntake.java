@@ -5,6 +5,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Topology;
 import io.foreshard.core.forecast.ExpectedDemand;
 import io.foreshard.core.migration.Cause;
+import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.ItemPlacement;
 import io.foreshard.core.placement.PlacementDecider;
@@ -99,8 +100,10 @@ record ItemIntake(Topology topology, PlacementDecider decider) {
         if (event.getCause().equals(Cause.NOTHING_TO_MOVE.name())) {
             return MigrationOutcome.Kind.NO_DATA;
         }
-        boolean unused = event.getCause().equals(Cause.DEADLINE.name())
-                && Verdict.PROBATION.name().equals(event.getVerdict());
+        boolean unused = Probation.endOf(
+                        event.getVerdict(), event.getState().name(), event.getCause(), event.getDetail())
+                .filter(Probation.End.DROPPED::equals)
+                .isPresent();
         return unused ? MigrationOutcome.Kind.DROPPED : MigrationOutcome.Kind.ABORTED;
     }
 }

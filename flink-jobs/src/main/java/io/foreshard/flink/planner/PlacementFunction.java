@@ -7,6 +7,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.GroupMoves;
 import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.MoveUnit;
 import io.foreshard.core.placement.PlacementDecider;
 import io.foreshard.core.placement.PlacementDecision;
 import io.foreshard.core.placement.PlacementDecision.Move;
@@ -97,7 +98,8 @@ final class PlacementFunction
     @Override
     public void open(OpenContext context) {
         items = new CustomerItems(getRuntimeContext(), settings.itemTimeToLive(), settings.maximumItems());
-        decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population());
+        MoveUnit unit = settings.planner().groupMoves() ? MoveUnit.GROUP : MoveUnit.ITEM;
+        decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population(), unit);
         intake = new ItemIntake(settings.topology(), decider);
         groups = new GroupMoves(settings.placement(), demands.constraints());
         metrics = new PlannerMetrics(getRuntimeContext().getMetricGroup());

@@ -163,10 +163,18 @@ public final class MigrationProtocol {
         if (ABORT_PHASES.contains(at.phase()) && ABORT_PHASES.contains(row.to())) {
             return at.entering(row.to(), now, at.cause(), at.detail());
         }
+        if (row.cause() == Cause.DEADLINE && at.attempt() == 0 && wasConfirmed(at)) {
+            return at.entering(row.to(), now, row.cause(), Probation.NOT_FROZEN_IN_TIME);
+        }
         boolean interruptsRetries = row.to() == Phase.DECIDING_ABORT
                 && at.attempt() > 0
                 && (row.on() == Signal.Kind.ABORT || row.on() == Signal.Kind.WOKEN);
         return at.entering(row.to(), now, row.cause(), interruptsRetries ? withLastFailure(words, at.detail()) : words);
+    }
+
+    private static boolean wasConfirmed(Migration at) {
+        return at.record().verdict() == Verdict.PROBATION
+                && (at.isCertain() || at.copy().shadowReads() > 0);
     }
 
     /** When time runs out between retries, the store's message is what explains the abort. */

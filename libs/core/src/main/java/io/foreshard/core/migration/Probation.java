@@ -16,6 +16,9 @@ public final class Probation {
     /** The detail of an abort contains this if the shadow has given way to a move to another target. */
     public static final String OVERRULED = "demand has come from elsewhere";
 
+    /** This is the detail of an abort at the deadline, if the shadow was needed. */
+    static final String NOT_FROZEN_IN_TIME = "the shadow was confirmed, but the cutover did not come in time";
+
     private static final String REQUEST_SUFFIX = "-probation";
     private static final String CONFIRMATION_SUFFIX = "-confirmation";
     private static final Set<String> OVERTAKEN = Set.of("MIGRATION_IN_PROGRESS", Cause.MAP_CHANGED.name());
@@ -46,6 +49,7 @@ public final class Probation {
 
     private static boolean isUnneeded(String cause, String detail) {
         return (cause.equals(Cause.DEADLINE.name())
+                        && !detail.equals(NOT_FROZEN_IN_TIME)
                         && MigrationProtocol.lastFailure(detail).isEmpty())
                 || cause.equals(Cause.NOTHING_TO_MOVE.name())
                 || (cause.equals(Cause.ABORT_REQUESTED.name()) && detail.contains(OVERRULED));

@@ -2,6 +2,7 @@ package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.mobility.RunChange;
+import io.foreshard.core.placement.habits.Timetable;
 import io.foreshard.core.placement.observations.MigrationOutcome;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.observations.ScoreObservation;
@@ -10,7 +11,6 @@ import io.foreshard.core.placement.prices.HorizonPlan;
 import io.foreshard.core.placement.prices.RegionPrices;
 import io.foreshard.core.placement.rules.Experience;
 import io.foreshard.core.placement.rules.Rule;
-import io.foreshard.core.placement.rules.Track;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,6 +54,12 @@ final class AdaptiveDecider implements PlacementDecider {
     public List<PlacementDecision> onRun(ItemPlacement item, RunObservation run, Instant now) {
         item.hints.accessed(run.region(), run.start().toEpochMilli());
         boolean begins = run.start().toEpochMilli() > item.run.lastMillis();
+        if (RunIntake.isOld(run.lastAccess().toEpochMilli(), now.toEpochMilli())
+                && item.regions.size() > 1
+                && item.run.known()) {
+            // A tick of the present has overtaken this run, so the next tick is set again from where the log stands.
+            var unused = anticipate(item, item.run.lastMillis());
+        }
         makeUpTicks(item, (begins ? run.start() : run.lastAccess()).toEpochMilli());
         return intake.take(item, run, now.toEpochMilli()) ? consider(item, MoveTrigger.RUN, now) : List.of();
     }
@@ -95,8 +101,7 @@ final class AdaptiveDecider implements PlacementDecider {
     public void onMigrationOutcome(ItemPlacement item, MigrationOutcome outcome, Instant now) {
         if (outcome.kind() == MigrationOutcome.Kind.DONE) {
             item.moves.succeed(now.toEpochMilli());
-        } else if (outcome.kind() == MigrationOutcome.Kind.DROPPED
-                && !item.virtual.track(item.virtual.leader()).isAhead()) {
+        } else if (endsShadowOfSingleRead(item, outcome)) {
             // Only a new access asks for this shadow again, and that access should not wait.
             item.moves.withdraw();
         } else {
@@ -105,6 +110,14 @@ final class AdaptiveDecider implements PlacementDecider {
                 item.lookAgainAt(item.moves.coolUntil());
             }
         }
+    }
+
+    private static boolean endsShadowOfSingleRead(ItemPlacement item, MigrationOutcome outcome) {
+        boolean harmless =
+                outcome.kind() == MigrationOutcome.Kind.DROPPED || outcome.kind() == MigrationOutcome.Kind.REFUSED;
+        return harmless
+                && item.moves.isOnProbation()
+                && !item.virtual.track(item.virtual.leader()).isAhead();
     }
 
     @Override
@@ -183,11 +196,7 @@ final class AdaptiveDecider implements PlacementDecider {
     }
 
     private static void followTimetable(ItemPlacement item, long nowMillis, long lead, AccessCosts prices) {
-        Track track = item.virtual.track(Rule.AHEAD_BY_HABIT);
-        if (!item.run.comesFrom(track.place())) {
-            return;
-        }
-        item.timetable.next(track.place(), item.run.lastMillis(), nowMillis).ifPresent(pause -> {
+        nextChange(item, nowMillis, prices).ifPresent(pause -> {
             long start = pause.departureMillis() - lead;
             if (start > nowMillis) {
                 item.quietUntil = Math.min(item.quietUntil, start);
@@ -195,5 +204,21 @@ final class AdaptiveDecider implements PlacementDecider {
                 item.virtual.moveAhead(Rule.AHEAD_BY_HABIT, pause.to(), nowMillis, prices);
             }
         });
+    }
+
+    /** The latest run may be a stray one, such as that of a nightly job. If no habit leads on from its region, one from the region before it counts. */
+    private static Optional<Timetable.Pause> nextChange(ItemPlacement item, long nowMillis, AccessCosts prices) {
+        RunProgress run = item.run;
+        int place = item.virtual.track(Rule.AHEAD_BY_HABIT).place();
+        Optional<Timetable.Pause> own =
+                run.comesFrom(place) ? item.timetable.next(place, run.lastMillis(), nowMillis) : Optional.empty();
+        if (own.isPresent() || !run.isShort(prices)) {
+            return own;
+        }
+        return item.timetable
+                .changeSince(run.startMillis())
+                .filter(stray -> place == (run.endsWithSingleRead() ? stray.from() : stray.to()))
+                .flatMap(stray -> item.timetable.next(stray.from(), run.lastMillis(), nowMillis))
+                .filter(change -> change.to() != place);
     }
 }

@@ -26,7 +26,7 @@ record BenefitEstimator(double confidence, Population population) {
     Estimate of(ItemPlacement item, HorizonPlan plan, int target, boolean ahead, AccessCosts prices) {
         Estimate best = ofPlan(item, plan, target, prices);
         if (ahead) {
-            return item.virtual.leader() == Rule.AHEAD_BY_HABIT ? higher(best, ofRun(item, target, 1, prices)) : best;
+            return item.virtual.leader() == Rule.AHEAD_BY_HABIT ? higher(best, ofHabit(item, target, prices)) : best;
         }
         best = higher(best, ofRecentPast(item, target, prices));
         return item.run.comesFrom(target) ? higher(best, ofRun(item, target, item.run.length(), prices)) : best;
@@ -48,6 +48,17 @@ record BenefitEstimator(double confidence, Population population) {
         return new Estimate(
                 benefit(mean * each, least * each, most * each, prices),
                 "from " + Numbers.format(mean) + " more accesses that such a run brings");
+    }
+
+    /** The table of runs mixes all regions but the main one, so a nightly job's runs would hide the length of the habit's own visits. */
+    private Estimate ofHabit(ItemPlacement item, int target, AccessCosts prices) {
+        double accesses = item.learned.moveInputs.finishedRuns(target).typicalLength();
+        double saved =
+                accesses * prices.access(item.homeIndex(), target) * population.trust(item.regions.region(target));
+        Estimate ofRegion = new Estimate(
+                benefit(saved, 0, 2 * saved, prices),
+                "from the " + Numbers.format(accesses) + " accesses of a usual visit from there");
+        return higher(ofRun(item, target, 1, prices), ofRegion);
     }
 
     /** What has gone on for a while is expected to go on for as long again, but may also end now. */

@@ -1,6 +1,7 @@
 package io.foreshard.core.placement;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.placement.Standing.Cause;
 import io.foreshard.core.policy.OperatorPolicy;
@@ -9,7 +10,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Checks what operators demand before an item moves: policies, the control group, capacity, the cooldown and the threshold of the mobility score. */
-record DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
+record DecisionGate(PlacementSettings settings, PlacementConstraints constraints, MoveUnit unit) {
+
+    DecisionGate(PlacementSettings settings, PlacementConstraints constraints) {
+        this(settings, constraints, MoveUnit.ITEM);
+    }
+
+    /** Returns whether a shadow can decide the item's move. Those of tables and whole customers answer no reads, and one shadow cannot decide for a group. */
+    boolean hasProbation(ItemId item) {
+        return unit == MoveUnit.ITEM
+                && !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
+                && !constraints.topology().isTableGroup(item);
+    }
 
     /** Returns why the item may not move there now, whatever it would save, or empty if it may. */
     Optional<Obstacle> obstacle(ItemPlacement item, Region target, Instant now) {

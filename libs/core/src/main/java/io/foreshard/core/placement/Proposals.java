@@ -1,6 +1,5 @@
 package io.foreshard.core.placement;
 
-import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.mobility.MobilityScore;
@@ -57,7 +56,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
                 : item.run.known() && !track.isAhead() && missed > prices.move();
     }
 
-    /** Returns whether the present run is a single read that the leading rule might follow if it were a write. A whole customer cannot be on probation. */
+    /** Returns whether the present run is a single read that the leading rule might follow if it were a write. */
     private boolean isWorthShadow(ItemPlacement item, AccessCosts prices) {
         Rule leader = item.virtual.leader();
         boolean mayFollow = leader == Rule.LEARNED
@@ -66,7 +65,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
         return item.run.endsWithSingleRead()
                 && item.run.length() == 1
                 && mayFollow
-                && !item.item().itemId().equals(ItemId.WHOLE_CUSTOMER)
+                && gate.hasProbation(item.item())
                 && population.singleReads.probabilityOfSecondAccess() >= MIN_CONFIRMED_SHARE;
     }
 
@@ -115,11 +114,11 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
     }
 
     /** A patient rule may be cheaper because of stray accesses, or because the habit's own visits are not worth the way there and back. */
-    private Optional<Obstacle> obstacleOfShortVisits(ItemPlacement item, int target, AccessCosts prices) {
+    private static Optional<Obstacle> obstacleOfShortVisits(ItemPlacement item, int target, AccessCosts prices) {
         if (!item.virtual.isLedByCostlierHabit() || target == item.virtual.mainRegion()) {
             return Optional.empty();
         }
-        double accesses = 1 + item.dwell.meanRemaining(/* home= */ false, 1, population.dwell);
+        double accesses = item.learned.moveInputs.finishedRuns(target).typicalLength();
         String text = "its visits have about " + Numbers.format(accesses)
                 + " accesses, which do not pay for a move there and back";
         return accesses * prices.access(item.homeIndex(), target) < 2 * prices.move()

@@ -28,6 +28,10 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
         return age > 0 && age <= MAX_DELAY_MILLIS ? age : 0;
     }
 
+    static boolean isOld(long accessMillis, long nowMillis) {
+        return nowMillis - accessMillis > MAX_DELAY_MILLIS;
+    }
+
     /** Returns whether the record held anything new. */
     boolean take(ItemPlacement item, RunObservation run, long nowMillis) {
         RunProgress progress = item.run;
@@ -63,7 +67,7 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
 
     /** A visit with fewer accesses than its move costs, such as that of a nightly job, is not worth moving ahead of. */
     private void notePause(ItemPlacement item, Timetable.Pause pause) {
-        if (item.run.length() < prices(item).move()) {
+        if (item.run.isShort(prices(item))) {
             item.timetable.addAfterShortRun(pause, item.run.startMillis());
         } else {
             item.timetable.add(pause);
@@ -142,12 +146,14 @@ record RunIntake(RegionPrices configured, double moveCostPerMiB, Population popu
 
     private void book(ItemPlacement item, Growth growth, long delayMillis) {
         AccessCosts prices = prices(item).delayedBy(delayMillis);
-        if (item.isFirstVisit(growth.region())) {
-            population.firstVisits.book(growth);
-        }
+
         boolean single = SingleReads.isSingle(item, growth, prices);
         boolean afterSingle = !single && item.run.endsWithSingleRead();
         item.run.endWithSingleRead(single);
+        if (item.isFirstVisit(growth.region()) && !single) {
+            // A report's reads must not make the visitors of new items wait, so such a visit counts once it goes on.
+            population.firstVisits.book(afterSingle ? growth.fromStart() : growth);
+        }
         if (growth.before() == 0 ? single : afterSingle) {
             population.singleReads.book(growth);
         }

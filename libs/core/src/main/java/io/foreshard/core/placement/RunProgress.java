@@ -1,5 +1,6 @@
 package io.foreshard.core.placement;
 
+import io.foreshard.core.placement.prices.AccessCosts;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -47,12 +48,17 @@ public final class RunProgress {
     }
 
     /** Returns whether the latest access is one of the {@link SingleReads}. */
-    boolean endsWithSingleRead() {
+    public boolean endsWithSingleRead() {
         return known() && singleRead;
     }
 
     void endWithSingleRead(boolean isSingleRead) {
         singleRead = isSingleRead;
+    }
+
+    /** Returns whether the run is not worth a move so far. */
+    boolean isShort(AccessCosts prices) {
+        return length < prices.move() || endsWithSingleRead();
     }
 
     boolean isSameRun(int otherRegion, long otherStartMillis) {

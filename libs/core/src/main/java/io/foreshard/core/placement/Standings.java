@@ -23,12 +23,7 @@ public final class Standings {
         if (pending.isPresent()) {
             Instant deadline = Instant.ofEpochMilli(item.moves.pendingUntil());
             return item.moves.isOnProbation()
-                    ? standing(
-                            item,
-                            Cause.PROBATION,
-                            pending.get(),
-                            "a copy waits there for the demand that is expected",
-                            deadline)
+                    ? standing(item, Cause.PROBATION, pending.get(), "a copy waits there to be used", deadline)
                     : standing(item, Cause.MOVING, pending.get(), "the planner has asked for the move", deadline);
         }
         ItemPlacement copy = ItemPlacement.fromBytes(item.toBytes());

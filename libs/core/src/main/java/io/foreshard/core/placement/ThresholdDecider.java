@@ -56,6 +56,7 @@ final class ThresholdDecider implements PlacementDecider {
                         noteUse(item, previous.region(), previous.end().toEpochMilli()));
         int region = noteUse(item, run.region(), last);
         long known = item.run.isSameRun(region, start) ? item.run.length() : 0;
+        item.run.endWithSingleRead(/* isSingleRead= */ false);
         item.run.set(region, start, last, Math.max(known, run.length()));
         return consider(item, MoveTrigger.RUN, now);
     }
@@ -101,7 +102,13 @@ final class ThresholdDecider implements PlacementDecider {
                 retryLater(item, now);
                 lapse(item, outcome.target(), now);
             }
-            case DROPPED -> lapse(item, outcome.target(), now);
+            case DROPPED -> {
+                if (item.moves.isOnProbation()) {
+                    lapse(item, outcome.target(), now);
+                } else {
+                    retryLater(item, now);
+                }
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 package io.foreshard.core.placement;
 
-import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.core.migration.Verdict;
 import io.foreshard.core.placement.BestRegion.Basis;
@@ -42,7 +41,9 @@ record ThresholdProposals(DecisionGate gate, RegionPrices configured) {
             return stayAtBest(item, best, now);
         }
         Optional<Obstacle> obstacle = obstacle(item, best, now);
-        Verdict verdict = hasProbation(item.item()) ? Verdict.PROBATION : Verdict.CONFIDENT;
+        // The executors may have no room for another shadow, which must not keep the item from a visitor.
+        boolean urgent = item.moves.hasFailed() && best.basis() == Basis.VISIT;
+        Verdict verdict = gate.hasProbation(item.item()) && !urgent ? Verdict.PROBATION : Verdict.CONFIDENT;
         return obstacle.isPresent()
                 ? Proposals.stay(item, best.region(), obstacle.get(), now)
                 : Optional.of(move(item, best, verdict, trigger, now));
@@ -65,9 +66,10 @@ record ThresholdProposals(DecisionGate gate, RegionPrices configured) {
             return Optional.empty();
         }
         Region remote = item.regions.region(item.run.region());
-        String text = best.evidence() + ", and a run of " + item.run.length() + " is no visit, which takes "
-                + BestRegion.VISIT_ACCESSES + " accesses, and " + BestRegion.VISIT_SILENCE.toMinutes()
-                + " minutes without a move or an access from elsewhere";
+        String missing = item.run.length() < BestRegion.VISIT_ACCESSES
+                ? BestRegion.VISIT_ACCESSES + " accesses"
+                : BestRegion.VISIT_SILENCE.toMinutes() + " minutes without a move or an access from elsewhere";
+        String text = best.evidence() + ", and a run of " + item.run.length() + " is no visit, which takes " + missing;
         Obstacle obstacle = gate.refusal(item, remote, Obstacle.UNTIL_NEWS)
                 .orElseGet(() -> new Obstacle(Cause.PATIENCE, "best at home", text, Obstacle.UNTIL_NEWS));
         return Proposals.stay(item, remote, obstacle, now);
@@ -117,17 +119,13 @@ record ThresholdProposals(DecisionGate gate, RegionPrices configured) {
         boolean inUse = item.run.length() > 1
                 && item.regions.region(item.run.region()).equals(target)
                 && item.run.lastMillis() >= lastUsedMillis(item, item.homeRegion());
-        if (inUse || hasProbation(item.item())) {
+        if (inUse || gate.hasProbation(item.item())) {
             return Optional.empty();
         }
         String text =
-                "tables and whole customers have no probation, so it waits for two accesses in a row from " + target;
+                "tables, groups and whole customers have no probation, so it waits for two accesses in a row from "
+                        + target;
         return Optional.of(new Obstacle(Cause.PATIENCE, "no probation", text, Obstacle.UNTIL_NEWS));
-    }
-
-    private boolean hasProbation(ItemId item) {
-        return !item.itemId().equals(ItemId.WHOLE_CUSTOMER)
-                && !gate.constraints().topology().isTableGroup(item);
     }
 
     /** Returns the event time of the latest reported access from a region, or of a later move to it. */

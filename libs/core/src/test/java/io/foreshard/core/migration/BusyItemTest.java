@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Large items that are written to while they are copied. {@link MigrationSamples#LIMITS}: two copies, a freeze of one second. */
 class BusyItemTest {
@@ -71,6 +73,18 @@ class BusyItemTest {
         obeyed(4);
         compare(copy(4), copy(4), SLOW);
         assertEquals(Phase.INTENDING, at.phase());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,DROPPED", "10,INTERRUPTED"})
+    void only_an_unused_shadow_counts_as_dropped_when_time_runs_out(long reads, Probation.End end) {
+        observe();
+        look(copy(4), copy(3), SLOW, reads);
+        now = now.plus(Duration.ofDays(1));
+        step(new Signal.Woken());
+        assertEquals(
+                Optional.of(end),
+                Probation.endOf("PROBATION", "ABORTED", at.cause().name(), at.detail()));
     }
 
     @Test

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One bounded read from afar gets a settled key a shadow at most. The planner has the shipped defaults, and a confident move takes effect immediately. */
@@ -35,6 +37,7 @@ class SingleReadsTest {
     private final List<Move> moves = new ArrayList<>();
     private Instant now = Fixture.START;
     private int keys;
+    private PlacementDecider decider = planner.decider;
 
     @Test
     void aSingleReadGetsAShadowForTenMinutes() {
@@ -62,13 +65,14 @@ class SingleReadsTest {
         assertEquals(List.of(Verdict.PROBATION, Verdict.CONFIDENT), verdicts());
     }
 
-    @Test
-    void aDroppedShadowIsNotAskedForAgainAndDelaysNoVisitor() {
+    @ParameterizedTest
+    @EnumSource(names = {"DROPPED", "REFUSED"})
+    void anUnusedShadowIsNotAskedForAgainAndDelaysNoVisitor(MigrationOutcome.Kind end) {
         Key key = settled();
         key.read(US);
         now = now.plus(Duration.ofMinutes(10));
-        planner.decider.onMigrationOutcome(key.item, new MigrationOutcome(US, MigrationOutcome.Kind.DROPPED, now), now);
-        key.take(planner.decider.onTick(key.item, now));
+        decider.onMigrationOutcome(key.item, new MigrationOutcome(US, end, now), now);
+        key.take(decider.onTick(key.item, now));
         assertEquals(List.of(Verdict.PROBATION), verdicts());
 
         key.write(US);
@@ -82,8 +86,7 @@ class SingleReadsTest {
 
         assertEquals(0, count(Verdict.CONFIDENT));
         assertTrue(count(Verdict.PROBATION) <= 20, moves.size() + " shadows");
-        Standing last =
-                new Standings(Fixture.SETTINGS, planner.constraints, planner.decider).of(all.get(999).item, now);
+        Standing last = new Standings(Fixture.SETTINGS, planner.constraints, decider).of(all.get(999).item, now);
         assertEquals("only single reads have come from us, and a copy there answers those", last.reason());
     }
 
@@ -99,6 +102,17 @@ class SingleReadsTest {
 
         assertEquals(US, writer.item.homeRegion());
         assertEquals(US, reader.item.homeRegion());
+    }
+
+    @Test
+    void aReportOverKeysWithoutAHistoryDelaysNoVisitorOfSuchAKey() {
+        Stream.generate(Key::new).limit(100).forEach(key -> key.read(US));
+        Key visited = new Key();
+
+        visited.write(US);
+
+        assertEquals(US, visited.item.homeRegion());
+        assertEquals(1, count(Verdict.CONFIDENT));
     }
 
     @Test
@@ -147,6 +161,36 @@ class SingleReadsTest {
         key.read(AP);
 
         assertEquals(List.of(Verdict.CONFIDENT, Verdict.PROBATION), verdicts());
+    }
+
+    /** A shadow would take its own key along, and leave the others of the group behind. */
+    @Test
+    void aGroupWaitsForTheSecondAccessInstead() {
+        decider = PlacementDecider.of(Fixture.SETTINGS, planner.constraints, planner.population, MoveUnit.GROUP);
+        Key key = settled();
+        key.read(US);
+        assertEquals(List.of(), verdicts());
+
+        key.read(US);
+
+        assertEquals(List.of(Verdict.CONFIDENT), verdicts());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,0", "0,1"})
+    void aNightlyJobDoesNotStopTheMorningsMoveAhead(int reads, int writes) {
+        Key key = settled();
+        for (int day = 0; day < 28; day++) {
+            Instant midnight = Fixture.START.plus(Duration.ofDays(day));
+            key.waitUntil(midnight.plus(Duration.ofHours(2)));
+            key.access(AP, reads, writes);
+            key.item.score = 0.5;
+            key.waitUntil(midnight.plus(Duration.ofHours(9)));
+            assertTrue(day < 14 || key.item.homeRegion().equals(US), "day " + day);
+            key.write(US, 30);
+            key.waitUntil(midnight.plus(Duration.ofHours(19)));
+            key.write(EU, 30);
+        }
     }
 
     @Test
@@ -199,8 +243,8 @@ class SingleReadsTest {
 
         void waitUntil(Instant end) {
             while (now.isBefore(end)) {
-                now = planner.decider.nextTick(item, now).filter(end::isAfter).orElse(end);
-                take(planner.decider.onTick(item, now));
+                now = decider.nextTick(item, now).filter(end::isAfter).orElse(end);
+                take(decider.onTick(item, now));
             }
         }
 
@@ -212,7 +256,7 @@ class SingleReadsTest {
                     new AnswerCounts(0, 0, 1 - far, far, reads),
                     far > 0);
             run = next(from).with(answers);
-            take(planner.decider.onRun(item, run, now));
+            take(decider.onRun(item, run, now));
         }
 
         private RunObservation next(Region from) {
@@ -237,7 +281,7 @@ class SingleReadsTest {
                 if (decision instanceof Move move) {
                     moves.add(move);
                     if (move.verdict() == Verdict.CONFIDENT) {
-                        planner.decider.onHomeChanged(
+                        decider.onHomeChanged(
                                 item,
                                 new Home(
                                         Fixture.partition(move.target()),

@@ -65,6 +65,17 @@ class ThresholdDeciderTest {
     }
 
     @Test
+    void aVisitorWhoseShadowWasRefusedNeedsNone() {
+        score(0.5, 1, 9);
+        fixture.decider.onMigrationOutcome(
+                fixture.item, new MigrationOutcome(US, MigrationOutcome.Kind.REFUSED, now), now);
+        score(0.5, 1, 1);
+        pass(Duration.ofMinutes(11));
+        use(US, 20);
+        assertRequested("PROBATION us", "CONFIDENT us");
+    }
+
+    @Test
     void aRegionThatOnlyReadsGetsTheItemToo() {
         fixture.item.need.observe(new AnswerTally(0, 0, true, Map.of(US, new AnswerTally.Row(100, 1, 1, 0, 100))));
         score(0.5, 1, 9);

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The latest changes of an item's region, to the second. Each takes about six bytes when stored, and an empty log takes one. Not thread-safe. */
 final class PauseLog {
@@ -37,9 +38,11 @@ final class PauseLog {
         }
     }
 
-    /** Returns whether the latest change has ended at this time or later. */
-    boolean hasChangedSince(long millis) {
-        return countEndedBy(wholeSeconds(millis) - 1) < pauses.size();
+    /** Returns the latest change, if it has ended at this time or later. */
+    Optional<Pause> changeSince(long millis) {
+        return countEndedBy(wholeSeconds(millis) - 1) < pauses.size()
+                ? Optional.of(pauses.get(pauses.size() - 1))
+                : Optional.empty();
     }
 
     void addWithoutLastStay(Pause pause) {

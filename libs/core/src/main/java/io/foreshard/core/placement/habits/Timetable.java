@@ -67,7 +67,7 @@ public final class Timetable {
 
     /** Adds a pause as if the short run before it had not happened, unless that run only continues a stay that a stray access has interrupted. */
     public void addAfterShortRun(Pause pause, long runStartMillis) {
-        if (pause.from() != pause.to() && log.hasChangedSince(runStartMillis)) {
+        if (pause.from() != pause.to() && changeSince(runStartMillis).isPresent()) {
             log.addWithoutLastStay(pause);
         } else {
             add(pause);
@@ -122,6 +122,11 @@ public final class Timetable {
                         .filter(timing -> !precedents.mayBeChance(timing))
                         .map(HabitTiming::window)
                 : Optional.empty();
+    }
+
+    /** Returns the change that has begun the run with this start, unless it was left out. */
+    public Optional<Pause> changeSince(long runStartMillis) {
+        return log.changeSince(runStartMillis);
     }
 
     /** An index is given to another region. */

@@ -14,6 +14,11 @@ public record Growth(int region, long before, long after, long fromMillis, long 
         return after - before;
     }
 
+    /** The same with all earlier accesses of the run. */
+    public Growth fromStart() {
+        return new Growth(region, 0, after, fromMillis, untilMillis);
+    }
+
     /** The accesses up to and including one of them. */
     Growth upTo(long access) {
         return new Growth(region, before, access, fromMillis, timeOf(access));
