@@ -23,6 +23,16 @@ final class PoolSettings {
     /** Bounds a login that the server does not finish, which would keep the pool from opening any other connection. */
     private static final int LOGIN_SECONDS_PER_HOST = 10;
 
+    /**
+     * The server ends a session, and frees its customer, a minute after the application has vanished. Values that were set for the server, the role or the
+     * connection stay. This is a statement, because poolers refuse unknown start-up parameters.
+     */
+    private static final String KEEP_ALIVES = """
+            SELECT set_config(name, wanted, false) FROM pg_catalog.pg_settings
+            JOIN (VALUES ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '10'), ('tcp_keepalives_count', '4'), ('tcp_user_timeout', '60000'))
+                AS ours (name, wanted) USING (name)
+            WHERE source = 'default'""";
+
     private final @Nullable String user;
     private final @Nullable String password;
     private final Duration maximumWait;
@@ -54,6 +64,7 @@ final class PoolSettings {
         config.setValidationTimeout(Session.ANSWER_MILLIS);
         config.setInitializationFailTimeout(-1);
         changes.accept(home, config);
+        addKeepAlives(config);
         // A data source of the application's own has other properties, and a parameter of the URL takes precedence over
         // these.
         if (config.getDataSource() == null && config.getDataSourceClassName() == null) {
@@ -65,6 +76,13 @@ final class PoolSettings {
             }
         }
         return config;
+    }
+
+    /** The application's own SQL follows, so it takes precedence. Without autocommit, the pool would leave the transaction open, and a rollback would undo it. */
+    private static void addKeepAlives(HikariConfig config) {
+        String committed = (config.isAutoCommit() ? "BEGIN; " : "") + KEEP_ALIVES + "; COMMIT";
+        String own = config.getConnectionInitSql();
+        config.setConnectionInitSql(own == null ? committed : committed + "; " + own);
     }
 
     /** The hosts and ports in the home's URL, with the slashes around them. */

@@ -183,6 +183,24 @@ class FailuresIT {
     }
 
     @Test
+    void the_server_watches_the_application_but_does_not_limit_its_transactions() throws SQLException {
+        String limits = "SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings WHERE name ~ '^(tcp|idle_in)_'";
+        assertEquals("0 4 20 10 60000", query(patient, limits));
+        try (ForeshardDataSource own = partitions
+                .builder()
+                .pool((home, config) -> {
+                    config.setAutoCommit(false);
+                    config.setMaximumPoolSize(1);
+                    config.addDataSourceProperty("options", "-c tcp_keepalives_count=7");
+                    config.setConnectionInitSql("SET tcp_user_timeout = 0");
+                })
+                .build()) {
+            assertEquals("0 7 20 10 0", query(own, limits));
+            assertEquals("0 7 20 10 0", query(own, limits), "after a rollback");
+        }
+    }
+
+    @Test
     void a_partition_with_tls_has_to_show_a_certificate_that_is_trusted() throws Exception {
         Path certificate = partitions.eu.folder().resolve("server.pem");
         Path key = partitions.eu.folder().resolve("server.key");
