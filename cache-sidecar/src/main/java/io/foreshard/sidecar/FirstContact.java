@@ -1,10 +1,14 @@
 package io.foreshard.sidecar;
 
+import com.google.common.base.Throwables;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.Region;
+import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.runtime.LimitedLog;
@@ -31,7 +35,21 @@ final class FirstContact {
     private static final Logger LOG = LoggerFactory.getLogger(FirstContact.class);
     private static final Duration PATIENCE_WITH_ETCD = Duration.ofSeconds(5);
 
+    private static final Duration MIN_PATIENCE = Duration.ofSeconds(3);
+
+    /** A login with TLS and SCRAM, the setup of its session, and the examination and initialization of the store take about this many. */
+    private static final int ROUND_TRIPS = 25;
+
     private FirstContact() {}
+
+    /** Returns how long a start waits for the partitions, which is enough for the most distant one. */
+    static Duration patience(Topology topology, Region here) {
+        double farthestMillis = topology.partitions().values().stream()
+                .mapToDouble(region -> topology.roundTripMillis(here, region))
+                .max()
+                .orElse(0);
+        return Duration.ofMillis(Math.max(MIN_PATIENCE.toMillis(), Math.round(ROUND_TRIPS * farthestMillis)));
+    }
 
     /** Waits for the rule in etcd or, while etcd does not answer, takes the one that the stores go by. Returns whether etcd has answered. */
     static boolean awaitRule(
@@ -91,11 +109,18 @@ final class FirstContact {
         }
     }
 
+    /** A distant login outlasts one wait for the pool. The thread is interrupted when the patience is over. */
     private static void contact(PartitionStore store, Consumer<PartitionStore> task) {
-        try {
-            task.accept(store);
-        } catch (StoreException e) {
-            LOG.info("partition '{}' is not available yet: {}", store.id(), e.getMessage());
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                task.accept(store);
+                return;
+            } catch (StoreException e) {
+                LOG.info("partition '{}' is not available yet: {}", store.id(), e.getMessage());
+                if (Throwables.getCausalChain(e).stream().noneMatch(PostgresFailures::isTimeout)) {
+                    return;
+                }
+            }
         }
     }
 }

@@ -90,9 +90,6 @@ final class SidecarProcess implements Service {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMERS = 3;
 
-    /** A partition that is away for longer is served once it is back. */
-    private static final Duration FIRST_CONTACT = Duration.ofSeconds(3);
-
     private static final Duration MAX_DRAIN = Duration.ofSeconds(10);
 
     /** Older shadows that are still open are found when the executor publishes their next event. */
@@ -167,11 +164,12 @@ final class SidecarProcess implements Service {
         messaging.follow(Topic.PARTITION_STATUS, PartitionStatus.class, PartitionStates.MAX_AGE, states);
         metrics = new SidecarMetrics(messaging.openAccessLog(), clock);
         serveHealth();
+        Duration patience = FirstContact.patience(topology, region);
         boolean etcdAnswers =
-                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), FIRST_CONTACT);
+                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), patience);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
-        FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, FIRST_CONTACT);
+        FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);
         keyRules = new KeyRuleAgreement(
                 configuration,
                 new KeyRuleRegister(etcd, StartOptions.ofSidecar(configuration)),
@@ -286,11 +284,12 @@ final class SidecarProcess implements Service {
             Watermarks watermarks, HomeMap homes, RegionalCache regional, Shadows shadows, RegionPolicies policies) {
         SidecarSettings settings = configuration.sidecar();
         var asking = Homes.Settings.of(
-                settings,
-                partitions.local().keySet(),
-                connectionsPerHome(),
-                firstHomes().restrictedBy(policies),
-                newCustomers(policies));
+                        settings,
+                        partitions.local().keySet(),
+                        connectionsPerHome(),
+                        firstHomes().restrictedBy(policies),
+                        newCustomers(policies))
+                .withReachability(partitions::reachability);
         Homes all = new Homes(stores, homes, asking, watermarks, timer, clock);
         return resources.add(new DataPlane(settings, all, regional, shadows, policies::allows, timer, clock));
     }

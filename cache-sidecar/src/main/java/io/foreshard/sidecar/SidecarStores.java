@@ -11,6 +11,8 @@ import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Reachability;
+import io.foreshard.partitions.ReachabilityProbe;
 import io.foreshard.partitions.tables.CustomerLookUps;
 import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.Resources;
@@ -58,6 +60,7 @@ final class SidecarStores implements HomeCommands.Partitions {
             StoreGuard guard = resources.add(
                     StoreGuard.of(configuration, partition, region, PartitionOptions.Timeouts.DEFAULT, etcd));
             guard.start(supervisor);
+            ReachabilityProbe.start(guard.options(), guard.store(), supervisor, resources);
             guards.put(id, guard);
             all.put(id, guard.store());
             if (partition.region().equals(region)) {
@@ -90,6 +93,10 @@ final class SidecarStores implements HomeCommands.Partitions {
     /** Returns those of this region. */
     Map<PartitionId, PartitionStore> local() {
         return local;
+    }
+
+    Reachability reachability(PartitionId partition) {
+        return guard(partition).options().reachability();
     }
 
     StoreGuard guard(PartitionId partition) {

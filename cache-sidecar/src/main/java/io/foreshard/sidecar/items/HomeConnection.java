@@ -6,12 +6,10 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.Reachability;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
-import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
-import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,7 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends operations to one partition. It has its own threads and queues, so that a slow home does not delay the items of others, and a circuit breaker, so that
- * nothing waits for a home that is down. Thread-safe.
+ * Sends operations to one partition. It has its own threads and queues, so that a slow home does not delay the items of others. Nothing waits for a home
+ * that is down by its {@link Reachability}. Thread-safe.
  */
 final class HomeConnection implements AutoCloseable {
 
@@ -51,7 +49,10 @@ final class HomeConnection implements AutoCloseable {
     private final Lane<List<HomeRequest.Read>> reads;
     private final Lane<HomeRequest.Write> prompt;
     private final Lane<HomeRequest.Write> pipelined;
-    private final CircuitBreaker breaker;
+    private final Reachability reachability;
+
+    /** The batch that each thread of the lanes is working on. */
+    private final Map<Thread, List<? extends HomeRequest<?>>> inFlight = new ConcurrentHashMap<>();
 
     /** A store's errors go to the log, because clients get no details of them. */
     private final LimitedLog warnings = LimitedLog.oncePer(Duration.ofSeconds(10), LOG);
@@ -61,12 +62,13 @@ final class HomeConnection implements AutoCloseable {
         this.homes = homes;
         this.settings = settings;
         String name = store.id().name();
-        this.breaker = CircuitBreaker.of(name, breakerConfig());
+        this.reachability = settings.reachability().apply(store.id());
         this.reads = new Lane<>(
                 "read-" + name, settings.readers(), settings.maxQueued(), GROUPS_PER_BATCH, this::readGroups);
         int forPipelines = Math.max(1, settings.writers() / 3);
         this.prompt = writes("write-" + name, Math.max(1, settings.writers() - forPipelines), PROMPT_BATCH_BYTES);
         this.pipelined = writes("write-more-" + name, forPipelines, PIPELINE_BATCH_BYTES);
+        reachability.onDown(this::abandonAll);
     }
 
     private Lane<HomeRequest.Write> writes(String name, int threads, long maxBatch) {
@@ -74,32 +76,26 @@ final class HomeConnection implements AutoCloseable {
         return new Lane<>(name, threads, settings.maxQueued(), maxBatch, size, this::writeBatch);
     }
 
-    /** A home counts as down when most of its latest calls had no answer; a second later it is tried again. */
-    private static CircuitBreakerConfig breakerConfig() {
-        return CircuitBreakerConfig.custom()
-                .slidingWindowSize(10)
-                .minimumNumberOfCalls(5)
-                .failureRateThreshold(60)
-                .waitDurationInOpenState(Duration.ofSeconds(1))
-                .permittedNumberOfCallsInHalfOpenState(3)
-                .recordException(HomeConnection::hadNoAnswer)
-                .build();
-    }
-
-    private static boolean hadNoAnswer(Throwable failure) {
-        return failure instanceof StoreException store
-                && (store.code() == StoreException.Code.UNREACHABLE
-                        || store.code() == StoreException.Code.OUTCOME_UNKNOWN);
+    /** The threads stay in their calls until these time out, but the clients need not. A write that is in flight may still take effect. */
+    private void abandonAll() {
+        inFlight.values().forEach(batch -> batch.forEach(request -> homes.giveUp(request, Routing.Reason.UNKNOWN, "")));
+        reads.drain().forEach(group -> group.forEach(homes::onHomeDown));
+        prompt.drain().forEach(homes::onHomeDown);
+        pipelined.drain().forEach(homes::onHomeDown);
     }
 
     void read(List<HomeRequest.Read> group) {
-        if (!reads.offer(List.copyOf(group))) {
+        if (reachability.isDown()) {
+            group.forEach(homes::onHomeDown);
+        } else if (!reads.offer(List.copyOf(group))) {
             group.forEach(this::queueIsFull);
         }
     }
 
     void write(HomeRequest.Write write) {
-        if (write.isPrompt() ? !prompt.offer(write) : !pipelined.offer(write)) {
+        if (reachability.isDown()) {
+            homes.onHomeDown(write);
+        } else if (write.isPrompt() ? !prompt.offer(write) : !pipelined.offer(write)) {
             queueIsFull(write);
         }
     }
@@ -108,8 +104,8 @@ final class HomeConnection implements AutoCloseable {
         return reads.depth() + prompt.depth() + pipelined.depth();
     }
 
-    boolean isOpen() {
-        return breaker.getState() == CircuitBreaker.State.OPEN;
+    Reachability reachability() {
+        return reachability;
     }
 
     /**
@@ -131,6 +127,7 @@ final class HomeConnection implements AutoCloseable {
         groups.forEach(all::addAll);
         Deque<HomeRequest.Read> unread = new ArrayDeque<>(all);
         long charged = 0;
+        inFlight.put(Thread.currentThread(), all);
         try {
             while (!unread.isEmpty()) {
                 charged += readNext(unread);
@@ -139,6 +136,7 @@ final class HomeConnection implements AutoCloseable {
             all.forEach(read -> homes.giveUp(read, Routing.Reason.BROKEN, SEE_LOG));
             throw e;
         } finally {
+            inFlight.remove(Thread.currentThread());
             homes.loaded().giveBack(charged);
         }
     }
@@ -159,7 +157,8 @@ final class HomeConnection implements AutoCloseable {
                     .map(read -> new PartitionStore.Located(
                             read.key().item(), read.home().epoch()))
                     .toList();
-            List<ReadOutcome> outcomes = guarded(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));
+            reachability.requireUp();
+            List<ReadOutcome> outcomes = store.readUpTo(located, HeapShare.ONE_READ.bytes());
             if (outcomes.isEmpty()) {
                 throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
@@ -192,11 +191,14 @@ final class HomeConnection implements AutoCloseable {
 
     /** An error can strike after the store has applied a write, so its client must not be answered that nothing was done. */
     private void writeBatch(List<HomeRequest.Write> batch) {
+        inFlight.put(Thread.currentThread(), List.copyOf(batch));
         try {
             write(batch);
         } catch (Error e) {
             batch.forEach(write -> homes.giveUp(write, Routing.Reason.UNKNOWN, SEE_LOG));
             throw e;
+        } finally {
+            inFlight.remove(Thread.currentThread());
         }
     }
 
@@ -247,7 +249,8 @@ final class HomeConnection implements AutoCloseable {
                                 step.mutation(),
                                 perhapsNew.contains(write.key().item().customerId()))))
                 .toList();
-        return guarded(() -> settings.writes().apply(store, writes));
+        reachability.requireUp();
+        return settings.writes().apply(store, writes);
     }
 
     /** The customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */
@@ -265,18 +268,6 @@ final class HomeConnection implements AutoCloseable {
                 .filter(write -> write.customerIsPlaced)
                 .forEach(write -> customers.remove(write.key().item().customerId()));
         return customers;
-    }
-
-    private <R> R guarded(Supplier<R> call) {
-        try {
-            return breaker.executeSupplier(call);
-        } catch (CallNotPermittedException e) {
-            throw new StoreException(StoreException.Code.UNREACHABLE, "it has not answered recently", e);
-        } catch (Error e) {
-            // The breaker records only exceptions. If it is half open, it would wait for this call forever.
-            breaker.releasePermission();
-            throw e;
-        }
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.foreshard.core.store.ReadOutcome;
 import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.Reachability;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.memory.ByteBudget;
@@ -31,6 +32,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +71,8 @@ public final class Homes implements AutoCloseable {
             int writers,
             int maxQueued,
             StoreWrites writes,
-            NewCustomers newCustomers) {
+            NewCustomers newCustomers,
+            Function<PartitionId, Reachability> reachability) {
 
         private static final int MAX_QUEUED = 10_000;
         private static final Duration FIRST_RETRY = Duration.ofMillis(2);
@@ -85,13 +88,18 @@ public final class Homes implements AutoCloseable {
             Routing routing =
                     new Routing(settings.freezeWaitBound(), settings.requestTimeout(), FIRST_RETRY, MAX_RETRY_PAUSE);
             int half = Math.max(1, connections / 2);
-            return new Settings(nearby, routing, half, half, MAX_QUEUED, writes, newCustomers);
+            return new Settings(nearby, routing, half, half, MAX_QUEUED, writes, newCustomers, Reachability::new);
         }
 
         /** New customers stay where the default rule says. */
         public Settings(
                 Set<PartitionId> nearby, Routing routing, int readers, int writers, int maxQueued, StoreWrites writes) {
-            this(nearby, routing, readers, writers, maxQueued, writes, NewCustomers.BY_RULE);
+            this(nearby, routing, readers, writers, maxQueued, writes, NewCustomers.BY_RULE, Reachability::new);
+        }
+
+        /** Without this, no home ever counts as down. */
+        public Settings withReachability(Function<PartitionId, Reachability> probed) {
+            return new Settings(nearby, routing, readers, writers, maxQueued, writes, newCustomers, probed);
         }
     }
 
@@ -162,7 +170,11 @@ public final class Homes implements AutoCloseable {
 
     /** Whether this partition has not answered recently. */
     public boolean isDown(PartitionId partition) {
-        return connection(partition).map(HomeConnection::isOpen).orElse(false);
+        return connection(partition).map(to -> to.reachability().isDown()).orElse(false);
+    }
+
+    Reachability reachability(PartitionId partition) {
+        return connection(partition).orElseThrow().reachability();
     }
 
     /** Whether it is in this region. */
@@ -257,8 +269,12 @@ public final class Homes implements AutoCloseable {
     private void later(HomeRequest<?> request, long pauseMillis, Runnable next) {
         if (pauseMillis == 0) {
             next.run();
-            return;
+        } else {
+            onTimer(request, pauseMillis, next);
         }
+    }
+
+    private void onTimer(HomeRequest<?> request, long pauseMillis, Runnable next) {
         try {
             var unused = timer.schedule(next, pauseMillis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
@@ -286,8 +302,11 @@ public final class Homes implements AutoCloseable {
         return clock.millis();
     }
 
-    /** Whether there is time left for it; it is answered if not. */
+    /** Whether there is time left for it; it is answered if not. One that was given up during its call is never sent again. */
     boolean isInTime(HomeRequest<?> request) {
+        if (request.result().isDone()) {
+            return false;
+        }
         boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
         if (!inTime) {
             giveUp(request, Routing.Reason.OVERLOADED, "too many operations are waiting for it");
@@ -382,6 +401,18 @@ public final class Homes implements AutoCloseable {
                 take(request, step);
             }
         });
+    }
+
+    /** The request was not sent. */
+    void onHomeDown(HomeRequest<?> request) {
+        Runnable fail = () ->
+                unlessElsewhere(request, request.nextAttempt(), () -> giveUp(request, Routing.Reason.UNREACHABLE, ""));
+        if (request instanceof HomeRequest.Write write && !write.isPrompt()) {
+            // Its end sends the next write of its pipeline, so on one thread the stack would grow with each.
+            onTimer(request, 0, fail);
+        } else {
+            fail.run();
+        }
     }
 
     /** The first home may have been a guess while the map was read. A store that fails cannot name the right one, so the map has to. */

@@ -59,6 +59,13 @@ public final class Lane<T> implements AutoCloseable {
         return true;
     }
 
+    /** Removes and returns the tasks that no thread has taken yet. */
+    synchronized List<T> drain() {
+        List<T> waiting = List.copyOf(queue);
+        queue.clear();
+        return waiting;
+    }
+
     public synchronized int depth() {
         return queue.size();
     }

@@ -8,6 +8,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.Listed;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.resp.Reply;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class Listings implements AutoCloseable {
     /** Of one partition in such a search. Each match is read at its home, since the partition also lists what has expired. */
     private static final int MAX_MATCHES = 10_000;
 
+    private static final String DOWN = "it has not answered recently";
     private static final int THREADS = 4;
     private static final int QUEUED = 1_000;
     private static final int PAGE = 5_000;
@@ -86,23 +88,38 @@ public final class Listings implements AutoCloseable {
      */
     private CompletableFuture<Set<ItemId>> askAll(
             Function<PartitionStore, List<Listed>> question, Predicate<Listed> isCertain) {
+        for (PartitionStore store : stores.values()) {
+            if (homes.isDown(store.id())) {
+                return CompletableFuture.failedFuture(unavailable(store, DOWN));
+            }
+        }
         List<CompletableFuture<List<Listed>>> parts =
                 stores.values().stream().map(store -> ask(store, question)).toList();
-        return CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-                .thenCompose(done -> {
-                    Set<ItemId> found = new TreeSet<>();
-                    Set<ItemId> doubtful = new TreeSet<>();
-                    parts.forEach(part -> part.join()
-                            .forEach(listed -> (isCertain.test(listed) ? found : doubtful).add(listed.item())));
-                    return addHolding(
-                            doubtful.stream()
-                                    .filter(item -> !found.contains(item))
-                                    .map(Key::of)
-                                    .toList(),
-                            0,
-                            value -> true,
-                            found);
-                });
+        return allUnlessOneFails(parts).thenCompose(done -> {
+            Set<ItemId> found = new TreeSet<>();
+            Set<ItemId> doubtful = new TreeSet<>();
+            parts.forEach(part ->
+                    part.join().forEach(listed -> (isCertain.test(listed) ? found : doubtful).add(listed.item())));
+            return addHolding(
+                    doubtful.stream()
+                            .filter(item -> !found.contains(item))
+                            .map(Key::of)
+                            .toList(),
+                    0,
+                    value -> true,
+                    found);
+        });
+    }
+
+    /** The questions to healthy partitions may be queued behind calls to one that is down. */
+    private static CompletableFuture<Void> allUnlessOneFails(List<CompletableFuture<List<Listed>>> parts) {
+        CompletableFuture<Void> all = CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]));
+        parts.forEach(part -> Callbacks.whenDone(part, (listed, failure) -> {
+            if (failure != null) {
+                all.completeExceptionally(failure);
+            }
+        }));
+        return all;
     }
 
     /** Those of the items that hold such a value. Each is read at its home. */
@@ -128,11 +145,11 @@ public final class Listings implements AutoCloseable {
     }
 
     private CompletableFuture<List<Listed>> ask(PartitionStore store, Function<PartitionStore, List<Listed>> question) {
-        if (homes.isDown(store.id())) {
-            return CompletableFuture.failedFuture(unavailable(store, "it has not answered recently"));
-        }
         try {
-            return CompletableFuture.supplyAsync(() -> answer(store, question), threads);
+            return homes.reachability(store.id())
+                    .whileUp(() -> CompletableFuture.supplyAsync(() -> answer(store, question), threads))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            failure instanceof StoreException ? unavailable(store, DOWN) : failure));
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new HomeException(
                     Routing.Reason.OVERLOADED, "OVERLOADED " + QUEUED + " listings are waiting already; try again"));

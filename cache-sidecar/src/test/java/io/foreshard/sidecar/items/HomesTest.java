@@ -17,7 +17,7 @@ import io.foreshard.core.store.Refusal;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.core.store.WriteOutcome;
-import io.foreshard.servers.Await;
+import io.foreshard.partitions.Reachability;
 import io.foreshard.simulation.ModelPartitionStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -64,6 +64,7 @@ class HomesTest {
     private final List<List<PartitionStore.Write>> batches = Collections.synchronizedList(new ArrayList<>());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger looks = new AtomicInteger();
+    private final Reachability reachability = new Reachability(PARTITION);
     private final PartitionStore store;
     private final HomeMap map;
     private Homes homes;
@@ -96,7 +97,8 @@ class HomesTest {
         return new Homes(
                 stores,
                 map,
-                new Homes.Settings(Set.of(), routing, 1, 1, queued, StoreWrites::direct),
+                new Homes.Settings(Set.of(), routing, 1, 1, queued, StoreWrites::direct)
+                        .withReachability(id -> id.equals(PARTITION) ? reachability : new Reachability(id)),
                 Watermarks.none(),
                 timer,
                 InstantSource.system());
@@ -175,18 +177,45 @@ class HomesTest {
     }
 
     @Test
-    void an_error_does_not_keep_a_permit_of_the_half_open_breaker() throws Exception {
-        answers.addAll(Collections.nCopies(100, failing(Code.UNREACHABLE)));
-        while (!homes.isDown(PARTITION)) {
-            assertEquals(Routing.Reason.UNREACHABLE, failureOfWrite().reason());
+    void a_home_that_is_down_gets_no_request_until_it_is_back() throws Exception {
+        reachability.markDown();
+        assertEquals(Routing.Reason.UNREACHABLE, immediateFailure(homes.write(KEY, new Mutation.Add(1))));
+        assertEquals(
+                Routing.Reason.UNREACHABLE,
+                immediateFailure(homes.read(List.of(KEY)).get(0)));
+        try (Listings listings = new Listings(homes.stores(), homes, Set.of())) {
+            assertEquals(Routing.Reason.UNREACHABLE, immediateFailure(listings.search(item -> true)));
         }
-        answers.clear();
-        answers.add(HomesTest::outOfMemory);
-        Await.atMost(Duration.ofMinutes(1))
-                .until("the first call after the pause", () -> failureOfWrite().reason() == Routing.Reason.UNKNOWN);
-        for (int i = 0; i < 10; i++) {
-            Written unused = homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS);
-        }
+
+        reachability.markUp();
+        assertEquals(
+                1,
+                homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
+    }
+
+    @Test
+    void an_outage_ends_the_write_in_flight_as_unknown_and_the_queued_one_as_undone() throws Exception {
+        CountDownLatch inWork = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        answers.add(overloadedAfter(inWork, goOn));
+        CompletableFuture<Written> sent = homes.write(KEY, new Mutation.Add(1));
+        assertTrue(inWork.await(60, TimeUnit.SECONDS));
+        CompletableFuture<Written> queued = homes.write(KEY, new Mutation.Add(1));
+
+        reachability.markDown();
+
+        assertEquals(Routing.Reason.UNKNOWN, immediateFailure(sent));
+        assertEquals(Routing.Reason.UNREACHABLE, immediateFailure(queued));
+        reachability.markUp();
+        goOn.countDown();
+        assertEquals(
+                2,
+                homes.write(KEY, new Mutation.Add(1)).get(60, TimeUnit.SECONDS).version());
+    }
+
+    private static Routing.Reason immediateFailure(CompletableFuture<?> result) {
+        ExecutionException failure = assertThrows(ExecutionException.class, () -> result.get(0, TimeUnit.SECONDS));
+        return assertInstanceOf(HomeException.class, failure.getCause()).reason();
     }
 
     @Test
@@ -263,7 +292,7 @@ class HomesTest {
             assertThrows(StoreException.class, first::get);
             throw new StoreException(Code.OUTCOME_UNKNOWN, "caused by the test", null);
         });
-        answers.addAll(Collections.nCopies(1_000, failing(Code.OUTCOME_UNKNOWN)));
+        answers.addAll(Collections.nCopies(1_000, failing(Code.UNREACHABLE)));
         WriteSequence sequence = new WriteSequence(homes);
         List<CompletableFuture<Written>> writes = new ArrayList<>();
         writes.add(sequence.write(KEY, new Mutation.Add(1)));
@@ -278,14 +307,13 @@ class HomesTest {
                     assertInstanceOf(HomeException.class, failure.getCause()).reason());
         }
         assertEquals(List.of(Routing.Reason.UNKNOWN, Routing.Reason.UNREACHABLE, Routing.Reason.UNREACHABLE), reasons);
-        // The open breaker gives the same reason, so only the message shows that the write was held back.
+        // An unreachable home gives the same reason, so only the message shows that the write was held back.
         ExecutionException behind = assertThrows(ExecutionException.class, writes.get(1)::get);
         assertEquals(
                 HomeException.behindUnknown(KEY).getMessage(),
                 assertInstanceOf(HomeException.class, behind.getCause()).getMessage());
         assertEquals(1, model.inspect(KEY.item()).snapshot().orElseThrow().version());
         answers.clear();
-        TimeUnit.MILLISECONDS.sleep(1_200); // until a home that was down is tried again
         assertEquals(
                 2,
                 sequence.write(KEY, new Mutation.Add(1))

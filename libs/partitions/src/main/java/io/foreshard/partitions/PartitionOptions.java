@@ -1,5 +1,6 @@
 package io.foreshard.partitions;
 
+import com.google.common.collect.Comparators;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.PartitionId;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeouts how long to wait for what
  * @param retryWindow how long an operation is remembered at least, so how long a client may retry one
  * @param gate every store and pool that is opened with these options passes it; if it is empty, nothing verifies the store
+ * @param reachability is shared by all options that are derived from these
  */
 public record PartitionOptions(
         PartitionId id,
@@ -31,7 +33,8 @@ public record PartitionOptions(
         int maximumConnections,
         Timeouts timeouts,
         Duration retryWindow,
-        Optional<StoreGate> gate) {
+        Optional<StoreGate> gate,
+        Reachability reachability) {
 
     /** Long enough for a client to give up for good, short enough to keep few operations. */
     public static final Duration DEFAULT_RETRY_WINDOW = Duration.ofMinutes(1);
@@ -74,7 +77,8 @@ public record PartitionOptions(
                 8,
                 Timeouts.DEFAULT,
                 DEFAULT_RETRY_WINDOW,
-                Optional.empty());
+                Optional.empty(),
+                new Reachability(id));
     }
 
     public PartitionOptions withCredentials(Optional<String> newUser, Optional<Secret> newPassword) {
@@ -90,7 +94,8 @@ public record PartitionOptions(
                 maximumConnections,
                 timeouts,
                 retryWindow,
-                gate);
+                gate,
+                reachability);
     }
 
     public PartitionOptions withAddress(String newHost, int newPort, String newDatabase) {
@@ -106,7 +111,8 @@ public record PartitionOptions(
                 maximumConnections,
                 timeouts,
                 retryWindow,
-                gate);
+                gate,
+                reachability);
     }
 
     public PartitionOptions withTls(TlsConfiguration newTls) {
@@ -122,12 +128,25 @@ public record PartitionOptions(
                 maximumConnections,
                 timeouts,
                 retryWindow,
-                gate);
+                gate,
+                reachability);
     }
 
     public PartitionOptions withMaximumConnections(int connections) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, tls, connections, timeouts, retryWindow, gate);
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                tls,
+                connections,
+                timeouts,
+                retryWindow,
+                gate,
+                reachability);
     }
 
     public PartitionOptions withTimeouts(Timeouts newTimeouts) {
@@ -143,12 +162,25 @@ public record PartitionOptions(
                 maximumConnections,
                 newTimeouts,
                 retryWindow,
-                gate);
+                gate,
+                reachability);
     }
 
     public PartitionOptions withRetryWindow(Duration window) {
         return new PartitionOptions(
-                id, kind, host, port, database, user, password, tls, maximumConnections, timeouts, window, gate);
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                tls,
+                maximumConnections,
+                timeouts,
+                window,
+                gate,
+                reachability);
     }
 
     public PartitionOptions withGate(StoreGate newGate) {
@@ -164,7 +196,8 @@ public record PartitionOptions(
                 maximumConnections,
                 timeouts,
                 retryWindow,
-                Optional.of(newGate));
+                Optional.of(newGate),
+                reachability);
     }
 
     /** What messages call it: kind, host, port and database. */
@@ -190,13 +223,21 @@ public record PartitionOptions(
     /**
      * How long to wait.
      *
-     * @param connect for a connection, whether new or from the pool
+     * @param connect for a server to accept a connection, and for a connection from the pool
      * @param statement for the server to finish one operation; it gives up then, and nothing has happened
      * @param socket for an answer; more than {@code statement}, so that the server gives up first
      */
     public record Timeouts(Duration connect, Duration statement, Duration socket) {
         public static final Timeouts DEFAULT =
                 new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(5), Duration.ofSeconds(8));
+
+        private static final int LOGIN_FACTOR = 5;
+        private static final Duration LONG_LOGIN = Duration.ofSeconds(15);
+
+        /** Returns how long a login at one host may take. With TLS and SCRAM, it needs up to eight round trips, and the first one of a JVM takes seconds more. */
+        public Duration login() {
+            return Comparators.max(connect, Comparators.min(connect.multipliedBy(LOGIN_FACTOR), LONG_LOGIN));
+        }
 
         public Timeouts {
             if (connect.toMillis() < 1 || statement.toMillis() < 1 || socket.compareTo(statement) <= 0) {

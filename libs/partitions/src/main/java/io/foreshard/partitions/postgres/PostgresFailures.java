@@ -35,6 +35,8 @@ public final class PostgresFailures {
     /** It does not take connections now: starting, stopping, recovering. */
     private static final String CANNOT_CONNECT_NOW = "57P03";
 
+    private static final String UNABLE_TO_CONNECT = "08001";
+
     private static final String REJECTED = "08004";
 
     /** A table group cannot show that a move or a deletion is safe. */
@@ -68,6 +70,12 @@ public final class PostgresFailures {
             return exception(Code.UNREACHABLE, options, "rejects the connection; check the password and TLS", failure);
         }
         return exception(Code.UNREACHABLE, options, "cannot be reached; is it running?", failure);
+    }
+
+    /** Returns whether a login has failed because no server takes connections at present, rather than because it was refused. */
+    static boolean isServerAway(SQLException failure) {
+        String state = rootState(failure);
+        return UNABLE_TO_CONNECT.equals(state) || CANNOT_CONNECT_NOW.equals(state);
     }
 
     /** The pool attaches the failure of its last attempt to connect, if one has ended. */

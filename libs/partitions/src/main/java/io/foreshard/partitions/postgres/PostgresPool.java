@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.postgresql.PGConnection;
 
-/** Connections to one PostgreSQL, and one statement on one of them. None is lent while the gate of its options is closed. Thread-safe. */
+/** Connections to one PostgreSQL, and one statement on one of them. None is lent while the gate of its options is closed or its partition is down. Thread-safe. */
 public final class PostgresPool implements AutoCloseable {
 
     /**
@@ -32,8 +32,15 @@ public final class PostgresPool implements AutoCloseable {
     private static final Duration ALIVE_BYPASS_WINDOW = Duration.ofMinutes(10);
     private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
 
+    /**
+     * The server ends a session, and frees its locks, 30 seconds after its client has vanished. These are statements, because poolers refuse unknown start-up
+     * parameters.
+     */
+    static final String KEEP_ALIVE_SETTINGS = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5;"
+            + " SET tcp_keepalives_count = 4; SET tcp_user_timeout = '30s'";
+
     /** A standby answers reads from the past, and the old primary may come back as one under the same address. */
-    private static final String REQUIRE_PRIMARY = "DO $$ BEGIN IF pg_is_in_recovery() THEN RAISE cannot_connect_now"
+    static final String REQUIRE_PRIMARY = "DO $$ BEGIN IF pg_is_in_recovery() THEN RAISE cannot_connect_now"
             + " USING MESSAGE = 'this server is a standby; expected the primary'; END IF; END $$";
 
     /** A database that is not initialized yet has nothing to warm up, and one that cannot do it is used as it is. */
@@ -43,10 +50,10 @@ public final class PostgresPool implements AutoCloseable {
     /**
      * Statistics may say that a table is empty while it holds a million new rows: the checks of foreign keys would then read all of it for each row. The server
      * ends a transaction that nobody continues, since it holds back vacuum. Pages go to the disk as they are written: in one burst they would hold up the
-     * commits of others.
+     * commits of others. A user timeout would also end a COPY whose reader pauses, such as an export into a pipe, so the keep-alives work alone.
      */
     private static final String BULK_SETTINGS =
-            "SET statement_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
+            "SET statement_timeout = 0; SET tcp_user_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
                     + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'; SET backend_flush_after = '256kB';"
                     + " SELECT set_config('transaction_timeout', '0', false) WHERE current_setting('transaction_timeout', true) IS NOT NULL";
 
@@ -147,11 +154,13 @@ public final class PostgresPool implements AutoCloseable {
      * @throws StoreException BROKEN if there is one
      */
     void requireSessions() {
-        for (int i = 0; i < SESSION_CHECKS && options.maximumConnections() > 1; i++) {
+        if (options.maximumConnections() == 1 || read(PostgresPool::isDirect)) {
+            return;
+        }
+        for (int i = 0; i < SESSION_CHECKS; i++) {
             try (Connection one = connection();
                     Connection other = connection()) {
-                int session = session(one);
-                if (session == session(other)) {
+                if (session(one) == session(other)) {
                     throw options.failure(
                             StoreException.Code.BROKEN,
                             "is behind a connection pooler in"
@@ -159,13 +168,14 @@ public final class PostgresPool implements AutoCloseable {
                                     + " PostgreSQL itself, or set pool_mode=session for this database",
                             null);
                 }
-                if (session == one.unwrap(PGConnection.class).getBackendPID()) {
-                    return; // no pooler at all
-                }
             } catch (SQLException e) {
                 throw PostgresFailures.answering(options, true, e);
             }
         }
+    }
+
+    private static boolean isDirect(Connection connection) throws SQLException {
+        return session(connection) == connection.unwrap(PGConnection.class).getBackendPID();
     }
 
     private static int session(Connection connection) throws SQLException {
@@ -179,6 +189,7 @@ public final class PostgresPool implements AutoCloseable {
     @Override
     public void close() {
         options.gate().ifPresent(gate -> gate.removePool(evictConnections));
+        connections.stopRetrying();
         pool.close();
     }
 
@@ -251,9 +262,15 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     Connection connection() {
+        options.reachability().requireUp();
         try {
             return passed(pool.getConnection());
         } catch (SQLException e) {
+            // A pool without connections is not busy: its first login is still waiting for the server.
+            if (PostgresFailures.isTimeout(e) && pool.getHikariPoolMXBean().getTotalConnections() == 0) {
+                throw options.failure(
+                        StoreException.Code.UNREACHABLE, "cannot be reached; no login has completed yet", e);
+            }
             throw PostgresFailures.connecting(options, e);
         }
     }
@@ -267,7 +284,7 @@ public final class PostgresPool implements AutoCloseable {
         return new StoreException(StoreException.Code.OUTCOME_UNKNOWN, String.valueOf(second.getMessage()), second);
     }
 
-    private static HikariConfig configuration(PartitionOptions options) {
+    static HikariConfig configuration(PartitionOptions options) {
         HikariConfig config = new HikariConfig();
         config.setPoolName("partition-" + options.id());
         List<String> hosts = Arrays.stream(options.host().split(","))
@@ -284,17 +301,13 @@ public final class PostgresPool implements AutoCloseable {
         config.setInitializationFailTimeout(-1);
         // Without it the pool asks its first connection: if that one breaks meanwhile, it refuses all later ones.
         config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-        config.setConnectionInitSql(
-                // The final copy of a freeze is read by a statement after the drain: it needs a snapshot of its own.
-                "SET default_transaction_isolation = 'read committed'; SET synchronous_commit = on; SET jit = off;"
-                        + " SET plan_cache_mode = force_generic_plan; SET statement_timeout = "
-                        + options.timeouts().statement().toMillis() + "; " + REQUIRE_PRIMARY + "; " + WARM_UP);
+        config.setConnectionInitSql(sessionSetup(options.timeouts()));
         config.addDataSourceProperty("ApplicationName", "foreshard");
         config.addDataSourceProperty("tcpKeepAlive", "true");
         config.addDataSourceProperty(
                 "connectTimeout", seconds(options.timeouts().connect()));
         config.addDataSourceProperty(
-                "loginTimeout", seconds(options.timeouts().connect().multipliedBy(hosts.size())));
+                "loginTimeout", seconds(options.timeouts().login().multipliedBy(hosts.size())));
         if (hosts.size() > 1) {
             config.addDataSourceProperty("targetServerType", "primary");
             config.addDataSourceProperty("hostRecheckSeconds", "1"); // how long a standby is taken for one
@@ -302,6 +315,21 @@ public final class PostgresPool implements AutoCloseable {
         config.addDataSourceProperty("socketTimeout", seconds(options.timeouts().socket()));
         addTls(config, options.tls());
         return config;
+    }
+
+    private static String sessionSetup(PartitionOptions.Timeouts timeouts) {
+        return String.join(
+                "; ",
+                // The final copy of a freeze is read by a statement after the drain: it needs a snapshot of its own.
+                "SET default_transaction_isolation = 'read committed'",
+                "SET synchronous_commit = on; SET jit = off; SET plan_cache_mode = force_generic_plan",
+                "SET statement_timeout = " + timeouts.statement().toMillis(),
+                // A proxy or a pooler answers keep-alives for a client that has vanished.
+                "SET idle_in_transaction_session_timeout = "
+                        + timeouts.socket().multipliedBy(2).toMillis(),
+                KEEP_ALIVE_SETTINGS,
+                REQUIRE_PRIMARY,
+                WARM_UP);
     }
 
     private static void addTls(HikariConfig config, TlsConfiguration tls) {

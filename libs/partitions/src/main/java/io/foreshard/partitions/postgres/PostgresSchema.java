@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates what the store needs or updates it, and hands over the default rule. All of it in one transaction under one lock, so
- * any number of processes may try at the same time.
+ * Creates what the store needs or updates it, and hands over the default rule. Changes happen in one transaction under one lock, so any number of
+ * processes may try at the same time. A start that changes nothing only reads, so a process that is cut off meanwhile holds up no other.
  */
 record PostgresSchema(PartitionId id) {
 
@@ -41,6 +41,20 @@ record PostgresSchema(PartitionId id) {
 
     /** Returns the rule that the store goes by now. */
     DefaultRule initialize(Connection connection, DefaultRule given) throws SQLException {
+        if (needsNoSql(connection)) {
+            DefaultRule held = checkedRule(connection, given);
+            if (given.epoch() <= held.epoch()) {
+                return held;
+            }
+        }
+        return change(connection, given);
+    }
+
+    private boolean needsNoSql(Connection connection) throws SQLException {
+        return hasVersionTable(connection) && recordedVersion(connection) == VERSION && !shouldUpdate(connection);
+    }
+
+    private DefaultRule change(Connection connection, DefaultRule given) throws SQLException {
         return PostgresPool.transaction(connection, unused -> {
             lock(connection, SCHEMA_LOCK);
             int version = version(connection);
@@ -50,7 +64,10 @@ record PostgresSchema(PartitionId id) {
                 throw broken("has schema version " + version + "; expected " + VERSION
                         + ": run the release that wrote it, or a newer one");
             }
-            update(connection);
+            if (shouldUpdate(connection)) {
+                install(connection);
+                LOG.info("partition {} gets revision {} of the functions", id, REVISION);
+            }
             return takeOver(connection, given);
         });
     }
@@ -70,7 +87,8 @@ record PostgresSchema(PartitionId id) {
                 : Optional.empty();
     }
 
-    private DefaultRule takeOver(Connection connection, DefaultRule given) throws SQLException {
+    /** Returns the rule that the store holds, unless the store or its rule contradicts this process. */
+    private DefaultRule checkedRule(Connection connection, DefaultRule given) throws SQLException {
         String owner =
                 Statements.one(connection, "SELECT partition_id FROM foreshard.partition", row -> row.getString(1));
         if (!owner.equals(id.name())) {
@@ -82,6 +100,11 @@ record PostgresSchema(PartitionId id) {
             throw broken("holds another default rule of epoch " + held.epoch() + " (" + RuleText.partitions(held)
                     + "); expected a higher epoch for other partitions");
         }
+        return held;
+    }
+
+    private DefaultRule takeOver(Connection connection, DefaultRule given) throws SQLException {
+        DefaultRule held = checkedRule(connection, given);
         if (given.epoch() <= held.epoch()) {
             return held;
         }
@@ -106,17 +129,16 @@ record PostgresSchema(PartitionId id) {
     }
 
     /** The services' role may own nothing, and then has to work with what is there. */
-    private void update(Connection connection) throws SQLException {
+    private boolean shouldUpdate(Connection connection) throws SQLException {
         State state = SQL.state(connection);
         if (state == State.CURRENT || state == State.LATER) {
-            return;
+            return false;
         }
-        if (SQL.mayUpdate(connection)) {
-            install(connection);
-            LOG.info("partition {} gets revision {} of the functions", id, REVISION);
-        } else {
+        boolean mayUpdate = SQL.mayUpdate(connection);
+        if (!mayUpdate) {
             warning(state).ifPresent(warning -> LOG.warn("partition {} {}", id, warning));
         }
+        return mayUpdate;
     }
 
     private static void install(Connection connection) throws SQLException {
@@ -145,11 +167,23 @@ record PostgresSchema(PartitionId id) {
 
     /** 0 if there is no schema yet. Creates nothing that is there: that needs rights, and a store that can be written. */
     private static int version(Connection connection) throws SQLException {
-        if (!holds(connection, "to_regclass('foreshard.schema_version') IS NOT NULL")) {
+        if (!hasVersionTable(connection)) {
             Statements.run(connection, "CREATE SCHEMA IF NOT EXISTS foreshard");
             Statements.run(
                     connection, "CREATE TABLE IF NOT EXISTS foreshard.schema_version (version integer PRIMARY KEY)");
         }
+        return recordedVersion(connection);
+    }
+
+    private static boolean hasVersionTable(Connection connection) throws SQLException {
+        // Unlike to_regclass, this uses no cache of the session, which could miss a table that was created during the
+        // wait for the lock.
+        return holds(
+                connection,
+                "EXISTS (SELECT FROM pg_tables WHERE schemaname = 'foreshard' AND tablename = 'schema_version')");
+    }
+
+    private static int recordedVersion(Connection connection) throws SQLException {
         return Statements.one(connection, "SELECT max(version) FROM foreshard.schema_version", row -> row.getInt(1));
     }
 

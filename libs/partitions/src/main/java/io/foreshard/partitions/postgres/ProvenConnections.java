@@ -1,11 +1,13 @@
 package io.foreshard.partitions.postgres;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -18,9 +20,13 @@ import org.postgresql.util.PSQLState;
 @SuppressWarnings("serial") // a pool never serializes its source
 final class ProvenConnections extends PGSimpleDataSource {
 
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+
     private final PartitionOptions options;
     private final String url;
     private final Properties settings;
+    private volatile String reportedFailure = "";
+    private volatile boolean retrying = true;
 
     ProvenConnections(PartitionOptions options, String url, Properties settings) {
         this.options = options;
@@ -28,19 +34,45 @@ final class ProvenConnections extends PGSimpleDataSource {
         this.settings = settings;
     }
 
+    /**
+     * The pool calls this in the background. Its pauses after failures grow to five seconds, for which a server that is back would stay unused. So the pool
+     * learns each new reason for an outage, which it passes on to its callers, and the attempts in between are repeated here.
+     */
     @Override
     public Connection getConnection() throws SQLException {
-        return open(Map.of());
+        while (true) {
+            try {
+                Connection connection = open(Map.of());
+                reportedFailure = "";
+                return connection;
+            } catch (SQLException e) {
+                String failure = e.getClass().getName() + " " + e.getSQLState();
+                if (!retrying || !PostgresFailures.isServerAway(e) || !failure.equals(reportedFailure)) {
+                    reportedFailure = failure;
+                    throw e;
+                }
+                Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
+            }
+        }
     }
 
-    /** @param overrides replace settings of the driver */
-    Connection open(Map<String, String> overrides) throws SQLException {
+    void stopRetrying() {
+        retrying = false;
+    }
+
+    /** Opens a connection that must not touch the store's data. */
+    Connection openWithoutProof(Map<String, String> overrides) throws SQLException {
         Properties properties = new Properties();
         properties.putAll(settings);
         properties.putAll(overrides);
         options.user().ifPresent(user -> properties.setProperty("user", user));
         options.password().ifPresent(password -> properties.setProperty("password", password.value()));
-        Connection connection = logIn(properties);
+        return logIn(properties);
+    }
+
+    /** @param overrides replace settings of the driver */
+    Connection open(Map<String, String> overrides) throws SQLException {
+        Connection connection = openWithoutProof(overrides);
         try {
             Optional<StoreGate> gate = options.gate().filter(StoreGate::observesConnections);
             if (gate.isPresent()) {

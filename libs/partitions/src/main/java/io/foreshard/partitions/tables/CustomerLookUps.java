@@ -86,6 +86,10 @@ public final class CustomerLookUps implements AutoCloseable {
         }
 
         CompletableFuture<List<String>> ask(Query query) {
+            return options.reachability().whileUp(() -> send(query));
+        }
+
+        private CompletableFuture<List<String>> send(Query query) {
             try {
                 return CompletableFuture.<List<String>>supplyAsync(
                                 () -> pool.read(connection -> Statements.list(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.StableHash;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
@@ -20,6 +21,7 @@ import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -148,6 +150,57 @@ class PostgresPoolIT {
             sessions.initialize(rule);
             StoreException refused = assertThrows(StoreException.class, () -> shared.initialize(rule));
             assertTrue(String.valueOf(refused.getMessage()).contains("set pool_mode=session"), refused.getMessage());
+        }
+    }
+
+    @Test
+    void a_start_that_changes_nothing_waits_for_no_lock() throws SQLException {
+        execute(pool, "CREATE DATABASE started");
+        PartitionOptions options = options("127.0.0.1", server.port(), "started");
+        DefaultRule rule = new DefaultRule(List.of(options.id()), 2);
+        try (PartitionStore store = PartitionStores.open(options);
+                PostgresPool vanished = new PostgresPool(options);
+                Connection holder = vanished.bulkConnection()) {
+            store.initialize(rule);
+            holder.setAutoCommit(false);
+            Statements.call(
+                    holder,
+                    "SELECT pg_advisory_xact_lock(?), pg_advisory_xact_lock(?)",
+                    StableHash.of("foreshard/schema"),
+                    PostgresSchema.RULE_LOCK);
+            Statements.run(holder, "LOCK foreshard.partition, foreshard.schema_version IN EXCLUSIVE MODE");
+
+            try (PartitionStore next = PartitionStores.open(options)) {
+                next.initialize(rule);
+                next.initialize(new DefaultRule(List.of(options.id()), 1));
+                assertEquals(Optional.of(rule), next.heldRule());
+            }
+        }
+    }
+
+    @Test
+    void the_server_ends_a_transaction_that_nobody_continues() throws SQLException {
+        var hasty =
+                new PartitionOptions.Timeouts(Duration.ofMinutes(1), Duration.ofMillis(1900), Duration.ofSeconds(2));
+        try (PostgresPool vanished = new PostgresPool(
+                options("127.0.0.1", server.port(), "foreshard").withTimeouts(hasty))) {
+            Connection left = vanished.connection();
+            Statements.run(left, "BEGIN; SELECT pg_advisory_xact_lock(77)");
+
+            Await.atMost(Duration.ofSeconds(30))
+                    .until(
+                            "the lock is free",
+                            () -> pool.read(other -> Statements.one(
+                                    other, "SELECT pg_try_advisory_xact_lock(77)", row -> row.getBoolean(1))));
+        }
+    }
+
+    @Test
+    void the_server_watches_every_client_and_lets_bulk_work_pause() throws SQLException {
+        String limits = "SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings WHERE name ~ '^(tcp|idle_in)_'";
+        assertEquals(Optional.of("16000 4 10 5 30000"), pool.read(connection -> Statements.text(connection, limits)));
+        try (Connection bulk = pool.bulkConnection()) {
+            assertEquals(Optional.of("120000 4 10 5 0"), Statements.text(bulk, limits));
         }
     }
 

@@ -1,0 +1,85 @@
+package io.foreshard.partitions;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Callbacks;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a partition is down, as its {@link ReachabilityProbe} has found. It travels in the {@link PartitionOptions}, so all pools of a process for one
+ * partition share it. In a process without a probe, no partition is ever down. Thread-safe.
+ */
+public final class Reachability {
+
+    private final PartitionId partition;
+    private final AtomicBoolean down = new AtomicBoolean();
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Thread exempt;
+
+    public Reachability(PartitionId partition) {
+        this.partition = partition;
+    }
+
+    public boolean isDown() {
+        return down.get();
+    }
+
+    public void markUp() {
+        down.set(false);
+    }
+
+    public void markDown() {
+        if (!down.getAndSet(true)) {
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    /** @param listener is called at the beginning of each outage, and must not block */
+    public void onDown(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** @throws StoreException UNREACHABLE while the partition is down */
+    public void requireUp() {
+        if (isDown() && !Thread.currentThread().equals(exempt)) {
+            throw failure();
+        }
+    }
+
+    /** Starts a read unless the partition is down. The result fails as soon as it is, without waiting for the read's own timeout. */
+    public <T> CompletableFuture<T> whileUp(Supplier<CompletableFuture<T>> read) {
+        if (isDown()) {
+            return CompletableFuture.failedFuture(failure());
+        }
+        CompletableFuture<T> result = read.get();
+        Runnable abandon = () -> result.completeExceptionally(failure());
+        listeners.add(abandon);
+        Callbacks.whenDone(result, (value, failure) -> listeners.remove(abandon));
+        if (isDown()) {
+            abandon.run();
+        }
+        return result;
+    }
+
+    /** Runs blocking calls that are sent although the partition is down. One thread at a time may do so. */
+    void runExempt(Runnable calls) {
+        exempt = Thread.currentThread();
+        try {
+            calls.run();
+        } finally {
+            exempt = null;
+        }
+    }
+
+    private StoreException failure() {
+        return new StoreException(
+                StoreException.Code.UNREACHABLE,
+                "partition " + partition + " cannot be reached; it has not answered recently",
+                null);
+    }
+}

@@ -1,0 +1,111 @@
+package io.foreshard.partitions;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.postgres.PostgresPing;
+import io.foreshard.partitions.redis.RedisPing;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides in the background whether a partition is down, so that no client's request has to find that out. Its pings have their own connection and take no
+ * lock, so a busy store still answers them. Thread-safe.
+ */
+public final class ReachabilityProbe {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReachabilityProbe.class);
+    private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    /** TCP repeats its first packet after one second and then after two more, so a longer attempt to connect would notice a return later. */
+    private static final PartitionOptions.Timeouts TIMEOUTS =
+            new PartitionOptions.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3));
+
+    /** One failure may be that of a single connection, or follow a pause of this process. */
+    private static final int MIN_FAILURES = 2;
+
+    /** Requests wait through a quick restart instead of failing. */
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(5);
+
+    private final PartitionId partition;
+    private final Reachability reachability;
+    private final Ticker ticker;
+    private long answeredNanos;
+    private long failures;
+
+    ReachabilityProbe(PartitionId partition, Reachability reachability, Ticker ticker) {
+        this.partition = partition;
+        this.reachability = reachability;
+        this.ticker = ticker;
+        this.answeredNanos = ticker.nanos();
+    }
+
+    /** Keeps the reachability of these options current, with which the store was opened. */
+    public static void start(
+            PartitionOptions options, PartitionStore store, Supervisor supervisor, Resources resources) {
+        var probe = new ReachabilityProbe(options.id(), options.reachability(), supervisor.ticker());
+        StorePing ping = resources.add(pingOf(options.withTimeouts(TIMEOUTS)));
+        supervisor.start(Task.every("ping-" + options.id(), INTERVAL, () -> probe.ping(ping::send)));
+        supervisor.start(Task.every("pool-ping-" + options.id(), INTERVAL, () -> probe.crossCheck(store::heldRule)));
+    }
+
+    private static StorePing pingOf(PartitionOptions options) {
+        return switch (options.kind()) {
+            case POSTGRES -> new PostgresPing(options);
+            case REDIS -> new RedisPing(options);
+        };
+    }
+
+    void ping(Runnable send) {
+        try {
+            send.run();
+        } catch (StoreException e) {
+            if (e.code() == StoreException.Code.UNREACHABLE) {
+                noteFailure(e);
+                return;
+            }
+            LOG.debug("partition '{}' answers with a refusal", partition, e);
+        }
+        noteAnswer();
+    }
+
+    /** While pings fail, the store's pool is tried too. A full pooler leaves a new connection waiting, and still serves those that it has. */
+    void crossCheck(Runnable readThroughPool) {
+        if (!isSuspected()) {
+            return;
+        }
+        try {
+            reachability.runExempt(readThroughPool);
+            noteAnswer();
+        } catch (StoreException e) {
+            LOG.debug("partition '{}' does not answer its pool either", partition, e);
+        }
+    }
+
+    private synchronized boolean isSuspected() {
+        return failures > 0;
+    }
+
+    private synchronized void noteAnswer() {
+        failures = 0;
+        answeredNanos = ticker.nanos();
+        if (reachability.isDown()) {
+            LOG.info("partition '{}' answers again", partition);
+            reachability.markUp();
+        }
+    }
+
+    private synchronized void noteFailure(StoreException failure) {
+        failures++;
+        boolean isSilent = ticker.nanos() - answeredNanos >= MIN_SILENCE.toNanos();
+        if (failures >= MIN_FAILURES && isSilent && !reachability.isDown()) {
+            LOG.warn("requests for partition '{}' fail until it answers again: {}", partition, failure.getMessage());
+            reachability.markDown();
+        }
+    }
+}

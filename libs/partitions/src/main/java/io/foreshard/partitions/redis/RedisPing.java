@@ -1,0 +1,32 @@
+package io.foreshard.partitions.redis;
+
+import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.StorePing;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisException;
+
+/** Pings a Redis. */
+public final class RedisPing implements StorePing {
+
+    private final PartitionOptions options;
+    private final RedisClient client;
+
+    public RedisPing(PartitionOptions options) {
+        this.options = options;
+        this.client = RedisConnections.client(options);
+    }
+
+    @Override
+    public void send() {
+        try {
+            client.ping();
+        } catch (JedisException e) {
+            throw RedisFailures.of(options, true, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,66 @@
+package io.foreshard.partitions;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.core.store.StoreException.Code;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ReachabilityProbeTest {
+
+    private static final PartitionId PARTITION = new PartitionId("eu-1");
+
+    private long nanos;
+    private final Reachability reachability = new Reachability(PARTITION);
+    private final ReachabilityProbe probe = new ReachabilityProbe(PARTITION, reachability, () -> nanos);
+
+    private void failPings(int count, int secondsEach, Code code) {
+        for (int i = 0; i < count; i++) {
+            nanos += TimeUnit.SECONDS.toNanos(secondsEach);
+            probe.ping(() -> {
+                throw new StoreException(code, "caused by the test", null);
+            });
+        }
+    }
+
+    @Test
+    void two_timeouts_end_the_waiting_reads_and_one_answer_ends_the_outage() {
+        CompletableFuture<String> waiting = reachability.whileUp(CompletableFuture::new);
+        failPings(2, 3, Code.UNREACHABLE);
+        assertTrue(waiting.isCompletedExceptionally());
+        assertThrows(StoreException.class, reachability::requireUp);
+
+        probe.ping(() -> {});
+        assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void a_quick_restart_is_no_outage() {
+        failPings(4, 1, Code.UNREACHABLE);
+        assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void one_failure_after_a_long_pause_is_no_outage() {
+        failPings(1, 60, Code.UNREACHABLE);
+        assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void a_server_that_refuses_work_is_not_down() {
+        failPings(10, 3, Code.OVERLOADED);
+        assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void a_store_that_answers_only_its_pool_is_up() {
+        failPings(2, 3, Code.UNREACHABLE);
+        probe.crossCheck(reachability::requireUp);
+        assertFalse(reachability.isDown());
+    }
+}
