@@ -9,7 +9,8 @@ launch() {
         echo "no Java at '$java': install a JRE 17 or later, or set JAVA_HOME" >&2
         exit 1
     }
-    flags=$1
+    # A switchover points a server's name at another host, and the JVM would keep the old address for 30 seconds.
+    flags="-Dsun.net.inetaddr.ttl=1 $1"
     shift
     # shellcheck disable=SC2086
     exec "$java" $flags ${JAVA_OPTS:-} -cp "$home/conf:$home/lib/*:$home/extra/*" "$@"

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.foreshard.configuration.CacheConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.resp.Reply;
 import io.foreshard.sidecar.transport.EventLoops;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pipelined connection to the region's Redis. If it breaks, or nothing arrives within the timeout, every pending command fails and
+ * One pipelined connection to the region's Redis. If it breaks, leads to a replica, or nothing arrives within the timeout, every pending command fails and
  * it is closed for good. Connecting may take longer: the commands that wait for it fail after the same timeout, but the attempt continues. Belongs to its
  * event loop.
  */
@@ -38,15 +39,21 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
     /** The answer to a script's digest by a Redis that has not run the script since its start. */
     private static final String NO_SCRIPT = "error: NOSCRIPT ";
 
+    private static final List<String> REFUSALS_OF_A_REPLICA = List.of("error: READONLY ", "error: MASTERDOWN ");
+
+    /** A replica answers reads, so only a write shows that the server was demoted. This one changes nothing, and any other refusal of it is harmless. */
+    private static final List<byte[]> ROLE_PROBE = words("DEL", CachedCopies.NEVER);
+
     private final EventLoop loop;
     private final Queue<Command> pending = new ArrayDeque<>();
     private final Queue<Command> awaitingGreeting = new ArrayDeque<>();
     private final RedisReplies replies = new RedisReplies(this);
     private @Nullable Channel channel;
-    private @Nullable Future<?> keepAlive; // firewalls forget idle connections silently
+    private @Nullable Future<?> keepAlive; // also asks for the role; firewalls forget idle connections silently
     private boolean watched;
     private boolean greeted;
     private boolean closed;
+    private boolean reachedReplica;
     private long receivedAtNanos = System.nanoTime();
 
     /** A command, which gets its own reply; {@code end} is called exactly once. */
@@ -64,6 +71,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
             greet(words("SELECT", Integer.toString(cache.database())));
         }
         greet(words("CLIENT", "SETNAME", "foreshard-sidecar"));
+        probeRole();
         Callbacks.whenDone(sendAhead(words("INFO", "cluster")), (info, refused) -> {
             if (refused == null
                     && info.stream().anyMatch(text -> new String(text, UTF_8).contains("cluster_enabled:1"))) {
@@ -79,6 +87,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         return Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList();
     }
 
+    private void probeRole() {
+        var unused = sendAhead(ROLE_PROBE);
+    }
+
     private void greet(List<byte[]> words) {
         var unused = sendAhead(words).exceptionally(failure -> {
             close(String.valueOf(failure.getMessage()));
@@ -91,6 +103,11 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         transmit(new Words(words, answer));
         flush();
         return answer;
+    }
+
+    /** Returns whether it was closed because its server is a replica, which has executed none of the writes that failed. */
+    boolean hasReachedReplica() {
+        return reachedReplica;
     }
 
     boolean isClosed() {
@@ -181,7 +198,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         channel = context.channel();
         pending.forEach(this::write);
         flush();
-        keepAlive = EventLoops.repeat(loop, () -> greet(words("PING")), 1, TimeUnit.MINUTES);
+        keepAlive = EventLoops.repeat(loop, this::probeRole, 1, TimeUnit.SECONDS);
     }
 
     @Override
@@ -205,6 +222,10 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     @Override
     public void end(@Nullable String failure) {
+        if (failure != null && REFUSALS_OF_A_REPLICA.stream().anyMatch(failure::startsWith)) {
+            reachedReplica = true;
+            close("it is a read-only replica; its address has to lead to the primary");
+        }
         Command command = pending.poll();
         if (command != null) {
             command.end(failure);

@@ -80,7 +80,7 @@ final class RegionalRedis implements AutoCloseable {
     }
 
     /**
-     * The values of the reply. Blocks for twice the timeout at most; never call it on an event loop.
+     * The values of the reply. Blocks for twice the timeout at most, and as long again after a switchover; never call it on an event loop.
      *
      * @throws IOException if Redis does not answer, or with an error
      */
@@ -99,9 +99,18 @@ final class RegionalRedis implements AutoCloseable {
         }
     }
 
+    /** A command that meets a demoted server is repeated once, so that a switchover loses no invalidation. */
     private CompletableFuture<List<byte[]>> sendShared(List<byte[]> words) {
+        RedisConnection first = sharedConnection();
+        return first.send(words)
+                .exceptionallyCompose(failure -> first.hasReachedReplica()
+                        ? sharedConnection().send(words)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private RedisConnection sharedConnection() {
         shared = usable(shared, loop);
-        return shared.send(words);
+        return shared;
     }
 
     /** The current connection while it is open; else a new one, which takes commands before it is there. */

@@ -21,6 +21,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +60,7 @@ class RedisConnectionTest {
     void the_text_of_a_script_is_sent_only_if_redis_does_not_have_it() {
         channel.pipeline().addLast(connection);
         channel.pipeline().fireChannelActive();
-        receive("+OK\r\n$17\r\ncluster_enabled:0\r\n");
+        receive("+OK\r\n:0\r\n$17\r\ncluster_enabled:0\r\n");
         assertTrue(sent().contains("SETNAME"));
         CompletableFuture<List<byte[]>> first = connection.send(RegionalScript.INVALIDATE.command(KEYS, KEYS));
         CompletableFuture<List<byte[]>> next = connection.send(List.of("PING".getBytes(US_ASCII)));
@@ -75,11 +76,26 @@ class RedisConnectionTest {
     }
 
     @Test
+    void an_idle_connection_ends_when_its_server_has_become_a_replica_but_not_at_another_refusal() {
+        channel.pipeline().addLast(connection);
+        channel.pipeline().fireChannelActive();
+        receive("+OK\r\n-NOREPLICAS Not enough good replicas to write.\r\n$17\r\ncluster_enabled:0\r\n");
+        assertTrue(sent().contains("DEL"));
+        assertFalse(connection.isClosed());
+
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+        assertTrue(sent().contains("DEL"));
+        receive("-READONLY You can't write against a read only replica.\r\n");
+        assertTrue(connection.isClosed() && connection.hasReachedReplica());
+    }
+
+    @Test
     void a_cluster_is_not_used() {
         channel.pipeline().addLast(connection);
         channel.pipeline().fireChannelActive();
         CompletableFuture<List<byte[]>> first = connection.send(List.of("PING".getBytes(US_ASCII)));
-        receive("+OK\r\n$17\r\ncluster_enabled:1\r\n+PONG\r\n");
+        receive("+OK\r\n:0\r\n$17\r\ncluster_enabled:1\r\n+PONG\r\n");
         assertTrue(connection.isClosed());
         assertTrue(first.isCompletedExceptionally());
     }

@@ -69,8 +69,8 @@ class DockerScriptsTest {
                         StandardCopyOption.COPY_ATTRIBUTES)
                 .toString();
         Files.copy(Repository.ROOT.resolve("distribution/src/main/lib/launch.sh"), lib.resolve("launch.sh"));
-        String java = "java -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent() + "/conf:" + lib + "/*:"
-                + lib.getParent() + "/extra/* ";
+        String java = "java -Dsun.net.inetaddr.ttl=1 -XX:MaxRAMPercentage=70 -Dfrom=environment -cp " + lib.getParent()
+                + "/conf:" + lib + "/*:" + lib.getParent() + "/extra/* ";
         assertEquals(
                 new Outcome(0, java + "io.foreshard.executor.MigrationExecutor --id one\n"),
                 run(entryPoint, "io.foreshard.executor.MigrationExecutor", "--id", "one"));

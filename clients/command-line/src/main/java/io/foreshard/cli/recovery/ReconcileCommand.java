@@ -13,6 +13,7 @@ import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.workflows.recovery.Reconcile;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,9 +95,7 @@ public final class ReconcileCommand extends DeploymentCommand {
         try {
             return new Reconcile(servers.configuration(), servers.etcd(), stores, gone, replaced);
         } catch (StoreException e) {
-            String hint = e.code() == StoreException.Code.UNREACHABLE
-                    ? "\nIf that partition is gone for good, name it with --lost."
-                    : "";
+            String hint = isSilent(e) ? "\nIf that partition is gone for good, name it with --lost." : "";
             throw new CommandFailure("nothing was compared: " + e.getMessage() + hint, e);
         }
     }
@@ -114,11 +113,15 @@ public final class ReconcileCommand extends DeploymentCommand {
                         + " answers, so it is not lost; shut it down, or empty it with foreshard drain --evacuate");
             }
         } catch (StoreException e) {
-            if (e.code() != StoreException.Code.UNREACHABLE) {
+            if (!isSilent(e)) {
                 throw new CommandFailure(
                         e.getMessage() + "\nIf it is lost all the same, remove it from the configuration first.", e);
             }
         }
+    }
+
+    private static boolean isSilent(StoreException failure) {
+        return failure.code() == StoreException.Code.UNREACHABLE && !RedisFailures.isReplica(failure);
     }
 
     /** Returns whether nothing is left to do. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
@@ -23,6 +23,9 @@ public final class CachedCopies {
 
     /** A hash with how far the change logs have been applied to the cache. */
     public static final String PROGRESS = PREFIX + "#progress";
+
+    /** This key never exists. Deleting it changes nothing on a primary, and a replica refuses that. */
+    public static final String NEVER = PREFIX + "#never";
 
     private static final String INFO = PREFIX + "#info";
 
@@ -56,7 +59,7 @@ public final class CachedCopies {
     public static Set<ItemId> find(CacheConfiguration cache, Region from, Predicate<ItemId> wanted, int limit) {
         Set<ItemId> found = new LinkedHashSet<>();
         ScanParams all = new ScanParams().match(PREFIX + "*:*").count(KEYS_PER_PAGE);
-        try (RedisClient client = CacheCheck.connect(cache, from)) {
+        try (Jedis client = CacheCheck.connect(cache, from)) {
             String cursor = ScanParams.SCAN_POINTER_START;
             do {
                 ScanResult<String> page = client.scan(cursor, all);
@@ -73,6 +76,7 @@ public final class CachedCopies {
                 }
                 cursor = page.getCursor();
             } while (found.size() < limit && !cursor.equals(ScanParams.SCAN_POINTER_START));
+            CacheCheck.requirePrimary(client);
             return found;
         } catch (JedisException e) {
             throw CacheCheck.unusable(cache, from, e);
@@ -86,20 +90,21 @@ public final class CachedCopies {
      */
     public static long erase(CacheConfiguration cache, Region from, String customerId) {
         ScanParams ofCustomer = RedisErasure.matching(PREFIX + RedisErasure.literal(customerId) + ":*");
-        try (RedisClient client = CacheCheck.connect(cache, from)) {
+        try (Jedis client = CacheCheck.connect(cache, from)) {
             removeFromIndex(client, ofCustomer);
             long erased = 0;
             Set<String> keys = RedisErasure.scan(cursor -> client.scan(cursor, ofCustomer));
             for (List<String> page : Iterables.partition(keys, KEYS_PER_PAGE)) {
                 erased += client.del(page.toArray(String[]::new));
             }
+            CacheCheck.requirePrimary(client);
             return erased;
         } catch (JedisException e) {
             throw CacheCheck.unusable(cache, from, e);
         }
     }
 
-    private static void removeFromIndex(RedisClient client, ScanParams items) {
+    private static void removeFromIndex(Jedis client, ScanParams items) {
         // A user whose rights suffice only for a cache without an index must still be able to erase.
         if (RedisErasure.scan(cursor -> client.scan(cursor, RedisErasure.matching(INFO)))
                 .isEmpty()) {

@@ -2,8 +2,9 @@ package io.foreshard.partitions.redis;
 
 import com.google.common.collect.MapMaker;
 import io.foreshard.partitions.StoreGate;
-import java.util.Collections;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Connection;
@@ -12,17 +13,30 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.providers.PooledConnectionProvider;
 
-/** A pool that shows the proof of each connection to the gate before its first use, and lends none while the gate is closed. Thread-safe. */
+/**
+ * A pool that can give up all its connections, also those that are lent. If it has a gate, it shows the proof of each connection there before its first use,
+ * and lends none while the gate is closed. Thread-safe.
+ */
 final class GatedConnections extends PooledConnectionProvider {
 
-    private final StoreGate gate;
-    private final Set<Connection> proven =
-            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+    private final Optional<StoreGate> gate;
+    private final AtomicLong generation = new AtomicLong();
+    private final Map<Connection, Long> generationAtFirstUse =
+            new MapMaker().weakKeys().makeMap();
 
     GatedConnections(
-            HostAndPort address, JedisClientConfig client, GenericObjectPoolConfig<Connection> pool, StoreGate gate) {
+            HostAndPort address,
+            JedisClientConfig client,
+            GenericObjectPoolConfig<Connection> pool,
+            Optional<StoreGate> gate) {
         super(address, client, pool);
         this.gate = gate;
+    }
+
+    /** Makes every later call use a new connection, which goes to where the address leads then. */
+    void evictAll() {
+        generation.incrementAndGet();
+        getPool().clear();
     }
 
     @Override
@@ -32,12 +46,23 @@ final class GatedConnections extends PooledConnectionProvider {
 
     @Override
     public Connection getConnection() {
+        long current = generation.get();
         Connection connection = super.getConnection();
+        while (generationAtFirstUse.getOrDefault(connection, current) < current) {
+            connection.setBroken();
+            connection.close();
+            connection = super.getConnection();
+        }
+        return admitted(connection, current);
+    }
+
+    private Connection admitted(Connection connection, long current) {
         try {
-            if (gate.observesConnections() && !proven.contains(connection)) {
-                prove(connection);
+            if (!generationAtFirstUse.containsKey(connection)) {
+                gate.filter(StoreGate::observesConnections).ifPresent(observer -> prove(connection, observer));
+                generationAtFirstUse.put(connection, current);
             }
-            gate.requireOpen();
+            gate.ifPresent(StoreGate::requireOpen);
             return connection;
         } catch (RuntimeException e) {
             connection.close();
@@ -45,13 +70,12 @@ final class GatedConnections extends PooledConnectionProvider {
         }
     }
 
-    private void prove(Connection connection) {
+    private void prove(Connection connection, StoreGate observer) {
         Object answer = connection.executeCommand(new CommandArguments(Protocol.Command.EVAL)
                 .add(RedisScripts.STAMP.source())
                 .add(0));
-        if (gate.observe(RedisStamps.proof(RedisRows.of(answer)))) {
+        if (observer.observe(RedisStamps.proof(RedisRows.of(answer)))) {
             getPool().clear();
         }
-        proven.add(connection);
     }
 }

@@ -4,7 +4,6 @@ import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
-import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.tls.TlsSockets;
 import java.time.Duration;
@@ -19,19 +18,22 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.DefaultRedisCredentials;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisNoScriptException;
 
-/** Connections to one Redis, and one script on one of them. Thread-safe. */
+/** Connections to one Redis, and one script on one of them. When a replica answers, they are given up and made anew. Thread-safe. */
 final class RedisConnections implements AutoCloseable {
 
     private static final int MAX_BATCH = 64;
     private static final Duration IDLE_CHECK = Duration.ofSeconds(30);
 
     private final PartitionOptions options;
+    private final GatedConnections pool;
     private final RedisClient client;
     private final BatchQueue<Call, Object> shared;
     private final BatchQueue<Call, Object> single;
@@ -42,23 +44,24 @@ final class RedisConnections implements AutoCloseable {
     RedisConnections(PartitionOptions options) {
         this.options = options;
         int connections = options.maximumConnections() / 2;
-        this.shared =
-                new BatchQueue<>(options.id().name(), MAX_BATCH, connections, this::pipeline, options::overloaded);
+        this.shared = new BatchQueue<>(
+                options.id().name(),
+                MAX_BATCH,
+                connections,
+                calls -> leavingReplicas(() -> pipeline(calls)),
+                options::overloaded);
         this.single = new BatchQueue<>(
                 options.id().name(),
                 1,
                 connections,
                 calls -> calls.stream().map(this::run).toList(),
                 options::overloaded);
-        this.client = options.gate().map(given -> gatedClient(options, given)).orElseGet(() -> client(options));
-    }
-
-    private static RedisClient gatedClient(PartitionOptions options, StoreGate gate) {
         HostAndPort address = new HostAndPort(options.host(), options.port());
         DefaultJedisClientConfig settings = clientConfig(options);
-        return RedisClient.builder()
+        this.pool = new GatedConnections(address, settings, poolConfig(options), options.gate());
+        this.client = RedisClient.builder()
                 .clientConfig(settings)
-                .connectionProvider(new GatedConnections(address, settings, poolConfig(options), gate))
+                .connectionProvider(pool)
                 .build();
     }
 
@@ -68,6 +71,11 @@ final class RedisConnections implements AutoCloseable {
                 .clientConfig(clientConfig(options))
                 .poolConfig(poolConfig(options))
                 .build();
+    }
+
+    /** Opens a connection that belongs to no pool. */
+    static Jedis connect(PartitionOptions options) {
+        return new Jedis(new HostAndPort(options.host(), options.port()), clientConfig(options));
     }
 
     RedisRows read(RedisScripts script, Arguments arguments) {
@@ -130,6 +138,9 @@ final class RedisConnections implements AutoCloseable {
     }
 
     private CompletableFuture<Object> afterFailure(JedisException first, Call call, boolean urgent) {
+        if (RedisFailures.isFromReplica(first)) {
+            return single.call(call, urgent);
+        }
         if (!RedisFailures.isDeadConnection(first)) {
             return CompletableFuture.failedFuture(RedisFailures.of(options, call.reads(), first));
         }
@@ -143,13 +154,15 @@ final class RedisConnections implements AutoCloseable {
         return single.call(new Call(script, arguments, reads), urgent).thenApply(RedisRows::of);
     }
 
-    /** Commands that have no effect, without a script. */
-    <T> T ask(Function<RedisClient, T> commands) {
-        try {
-            return commands.apply(client);
-        } catch (JedisException e) {
-            throw RedisFailures.of(options, true, e);
-        }
+    /** Runs commands that have no effect, without a script. A replica would answer them too, so a script has to succeed after them on their connection. */
+    <T> T ask(Function<Jedis, T> commands) {
+        return withSecondAttempt(true, () -> {
+            try (Jedis connection = new Jedis(pool.getConnection())) {
+                T answer = commands.apply(connection);
+                var unused = connection.eval(RedisScripts.PING.source());
+                return answer;
+            }
+        });
     }
 
     @Override
@@ -165,20 +178,40 @@ final class RedisConnections implements AutoCloseable {
 
     private <T> T withSecondAttempt(boolean reads, Supplier<T> work) {
         try {
-            return work.get();
+            return leavingReplicas(work);
         } catch (JedisException first) {
+            if (RedisFailures.isFromReplica(first)) {
+                return lastAttempt(reads, work);
+            }
             if (!RedisFailures.isDeadConnection(first)) {
                 throw RedisFailures.of(options, reads, first);
             }
         }
         // The server went away meanwhile: what idles in the pool is as dead as this one was.
-        client.getPool().clear();
+        pool.evictAll();
+        try {
+            return lastAttempt(reads, work);
+        } catch (StoreException second) {
+            throw afterTwo(reads, second);
+        }
+    }
+
+    private <T> T lastAttempt(boolean reads, Supplier<T> work) {
+        try {
+            return leavingReplicas(work);
+        } catch (JedisException e) {
+            throw RedisFailures.of(options, reads, e);
+        }
+    }
+
+    private <T> T leavingReplicas(Supplier<T> work) {
         try {
             return work.get();
-        } catch (JedisException second) {
-            throw afterTwo(reads, RedisFailures.of(options, reads, second));
-        } catch (StoreException closed) {
-            throw afterTwo(reads, closed);
+        } catch (JedisDataException refused) {
+            if (RedisFailures.isFromReplica(refused)) {
+                pool.evictAll();
+            }
+            throw refused;
         }
     }
 
@@ -200,8 +233,21 @@ final class RedisConnections implements AutoCloseable {
         try (Pipeline pipeline = client.pipelined()) {
             calls.forEach(call ->
                     pipeline.evalsha(call.script().digest(), 0, call.arguments().toArray()));
-            return pipeline.syncAndReturnAll();
+            return requireFromPrimary(pipeline.syncAndReturnAll());
         }
+    }
+
+    /** A pipeline is repeated as a whole, which keeps its order. If the server was demoted in the middle, that is like a connection that broke there. */
+    static List<Object> requireFromPrimary(List<Object> answers) {
+        List<Object> refusals =
+                answers.stream().filter(RedisFailures::isFromReplica).toList();
+        if (refusals.isEmpty()) {
+            return answers;
+        }
+        JedisDataException first = (JedisDataException) refusals.get(0);
+        throw refusals.size() == answers.size()
+                ? first
+                : new JedisConnectionException("it has become a replica", first);
     }
 
     private static GenericObjectPoolConfig<Connection> poolConfig(PartitionOptions options) {

@@ -9,13 +9,16 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.NoSuchElementException;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** What Redis' errors mean to a caller of the store. */
-final class RedisFailures {
+public final class RedisFailures {
+
+    static final String REPLICA = "is a read-only replica; its address has to lead to the primary";
 
     private RedisFailures() {}
 
@@ -35,6 +38,17 @@ final class RedisFailures {
         return exception(Code.BROKEN, options, "failed", failure);
     }
 
+    /** Returns whether the partition is unreachable only because its address leads to a replica, so that its data still exists. */
+    public static boolean isReplica(StoreException failure) {
+        return Throwables.getCausalChain(failure).stream().anyMatch(RedisFailures::isFromReplica);
+    }
+
+    /** Returns whether an answer or a failure is the refusal of a replica, which has then done nothing. */
+    static boolean isFromReplica(Object answer) {
+        return answer instanceof JedisDataException refused
+                && EnumSet.of(RedisError.READONLY, RedisError.MASTERDOWN).contains(RedisError.of(refused));
+    }
+
     /** Whether the connection was dead, so that another one may do better. */
     static boolean isDeadConnection(JedisException failure) {
         return failure instanceof JedisConnectionException
@@ -44,8 +58,9 @@ final class RedisFailures {
 
     private static StoreException answered(PartitionOptions options, JedisDataException failure) {
         return switch (RedisError.of(failure)) {
-            case OOM, LOADING, BUSY, READONLY, MISCONF, MASTERDOWN, NOREPLICAS, TRYAGAIN ->
+            case OOM, LOADING, BUSY, MISCONF, NOREPLICAS, TRYAGAIN ->
                 exception(Code.OVERLOADED, options, "refuses work for now", failure);
+            case READONLY, MASTERDOWN -> options.failure(Code.UNREACHABLE, REPLICA, failure);
             case NOAUTH, WRONGPASS, NOPERM ->
                 exception(Code.BROKEN, options, "refuses us; check user, password and rights", failure);
             case OVERLOADED, UNKNOWN_COMMAND, OTHER -> exception(Code.BROKEN, options, "failed", failure);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Reads what a primary shows of the replicas that are connected to it. */
@@ -19,7 +19,7 @@ final class RedisReplicas {
     private RedisReplicas() {}
 
     /** A server that forbids {@code INFO} shows no replicas, and {@link RedisRequirements} warns of that. Any other error is thrown, which keeps old copies. */
-    static List<Progress> progress(RedisClient client) {
+    static List<Progress> progress(Jedis client) {
         try {
             return parse(client.info("replication"));
         } catch (JedisDataException refused) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** What a Redis must be to hold a partition. Managed ones often forbid CONFIG, so INFO is asked first; either may be missing. */
@@ -27,7 +27,7 @@ final class RedisRequirements {
      *
      * @throws StoreException BROKEN if it is a cluster, or evicts keys, which would lose data in good health
      */
-    static List<String> check(PartitionOptions options, RedisClient client) {
+    static List<String> check(PartitionOptions options, Jedis client) {
         Map<String, String> settings = fields(info(client));
         if (isCluster(settings)) {
             throw refusal(options, "runs in cluster mode; expected one primary with cluster-enabled no");
@@ -76,7 +76,7 @@ final class RedisRequirements {
         return dot > 0 && Integer.parseInt(version.substring(0, dot)) < MIN_MAJOR_VERSION;
     }
 
-    static String info(RedisClient client) {
+    static String info(Jedis client) {
         try {
             return client.info("server") + client.info("memory") + client.info("cluster");
         } catch (JedisDataException notAllowed) {
@@ -86,7 +86,7 @@ final class RedisRequirements {
     }
 
     /** Redis before 7.0 takes one pattern at a time. */
-    private static boolean addConfiguration(RedisClient client, Map<String, String> settings) {
+    private static boolean addConfiguration(Jedis client, Map<String, String> settings) {
         try {
             settings.putAll(client.configGet("*append*"));
             settings.put(

@@ -33,6 +33,7 @@ enum RedisScripts {
     LIST_OWNERS("list_owners"),
     READ_RECORDS("read_records"),
     REPLACE_RECORD("replace_record"),
+    PING("ping"),
     TRIM("trim");
 
     private final String source;
@@ -44,7 +45,8 @@ enum RedisScripts {
 
     /** @param functions that it calls, besides those that all scripts share */
     RedisScripts(String name, String functions) {
-        this.source = resource("prelude.lua") + functions + resource(name + ".lua");
+        this.source = resource("prelude.lua") + functions + "local function run()\n" + resource(name + ".lua")
+                + "\nend\nlocal answer = run()\n" + resource("primary.lua") + "return answer\n";
         this.digest = sha1(source);
     }
 

@@ -24,6 +24,7 @@ import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.Standbys;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 
@@ -288,9 +290,8 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
     @Test
     void aServerThatForbidsOrLacksInfoShowsNoReplicas() {
         RedisOptions withoutInfo = RedisOptions.relaxedStore().with("rename-command", "INFO \"\"");
-        try (RedisServer server = RedisServer.start(folder.resolve("without-info"), withoutInfo);
-                RedisClient admin = admin(server)) {
-            assertEquals(List.of(), RedisReplicas.progress(admin));
+        try (RedisServer server = RedisServer.start(folder.resolve("without-info"), withoutInfo)) {
+            assertEquals(List.of(), replicasOf(server));
         }
         try (RedisServer server = RedisServer.start(folder.resolve("forbidden-info"));
                 RedisClient admin = admin(server)) {
@@ -298,7 +299,13 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest {
                     .add("SETUSER")
                     .add("default")
                     .add("-info"));
-            assertEquals(List.of(), RedisReplicas.progress(admin));
+            assertEquals(List.of(), replicasOf(server));
+        }
+    }
+
+    private static List<Standbys.Progress> replicasOf(RedisServer server) {
+        try (Jedis connection = RedisConnections.connect(options(HERE, server.port()))) {
+            return RedisReplicas.progress(connection);
         }
     }
 

@@ -1,0 +1,2 @@
+-- Does nothing, and so fails only where every script does: on a replica.
+return 1
