@@ -104,7 +104,11 @@ final class MigrationEngine {
         Duration connect = step.compareTo(MAX_CONNECT) < 0 ? step : MAX_CONNECT;
         var timeouts = new PartitionOptions.Timeouts(connect, step, step.plus(SOCKET_GRACE));
         return configuration.partitions().values().stream()
-                .map(partition -> StoreGuard.of(configuration, partition, region, timeouts, session.client()))
+                .map(partition -> {
+                    StoreGuard guard = StoreGuard.of(configuration, partition, region, timeouts, session.client());
+                    guard.store().ignoreSlots(partition.ignoredSlots());
+                    return guard;
+                })
                 .toList();
     }
 

@@ -95,6 +95,7 @@ class LastCopyIT {
         return servers.document()
                 .set("executor.cooldown", SHORT)
                 .set("executor.freezeDeadline", Duration.ofSeconds(20))
+                .set("partitions.us-1.ignoredSlots", List.of("backup"))
                 .set("tables.shop.key", "customer_id")
                 .set("tables.shop.tables", List.of("orders"));
     }
@@ -194,13 +195,17 @@ class LastCopyIT {
     @Order(3)
     void the_slot_of_a_standby_that_is_disconnected_keeps_the_old_copy() {
         sql(servers.us, "SELECT pg_create_physical_replication_slot('pg_2', true)");
+        sql(servers.us, "SELECT pg_create_physical_replication_slot('backup', true)");
         ItemId item = itemIn(EU);
         move(item, US);
         awaitBlocked(item, "have not received the move: slot pg_2");
         assertTrue(hasCopy(EU, item));
 
+        awaitBlocked(item, "add it to partitions.us-1.ignoredSlots");
+
         sql(servers.us, "SELECT pg_drop_replication_slot('pg_2')");
-        TestClient.await("the deletion", SOON, () -> hasEnded(item));
+        TestClient.await("the deletion, which does not wait for the ignored slot", SOON, () -> hasEnded(item));
+        sql(servers.us, "SELECT pg_drop_replication_slot('backup')");
     }
 
     @Test
@@ -217,6 +222,8 @@ class LastCopyIT {
                         "the audit",
                         SOON,
                         () -> !client.store(AP).stamps().prove().hasChangedServer());
+                // An executor whose last probe fell into the audit would refuse the move.
+                restartExecutor(SHORT);
                 ItemId item = itemIn(EU);
                 replica.pause();
                 try {

@@ -4,6 +4,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
 import java.io.Serializable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,13 @@ public record PartitionConfiguration(
         long capacityBytes,
 
         @Setting(value = "8", range = "1..512", text = "Maximum number of connections per process")
-        int maximumConnections)
+        int maximumConnections,
+
+        @Setting(
+                value = "",
+                text =
+                        "PostgreSQL's replication slots that the deletion of an old copy does not wait for, such as that of a backup; never name one whose standby may be promoted")
+        List<String> ignoredSlots)
         implements Serializable {
 
     /** What keeps the data. */

@@ -54,6 +54,7 @@ public record StartOptions(Map<String, String> texts) {
             OF_SERVICES,
             "(executor|console)\\.(?!(bindAddress|port|hostNames|users\\..*)$).*",
             "costs\\..*",
+            "partitions\\.[^.]*\\.ignoredSlots",
             "shardMap\\.followItems",
             "sidecar\\.(keyRules|stalenessBound)");
 

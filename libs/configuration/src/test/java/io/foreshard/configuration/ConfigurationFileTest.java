@@ -65,6 +65,15 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void an_ignored_slot_needs_a_name_that_postgres_allows() throws IOException {
+        assertEquals(
+                List.of("barman", "pg_2"),
+                partition("ignoredSlots: [barman, pg_2]").ignoredSlots());
+        String refusal = refusal(REST + "partitions: {one: {" + STORE + ", ignoredSlots: [slot barman]}}");
+        assertTrue(refusal.contains("partitions.one.ignoredSlots") && refusal.contains("slot_name"), refusal);
+    }
+
+    @Test
     void a_blank_password_is_none_so_that_its_file_is_read() throws IOException {
         Files.writeString(folder.resolve("password.txt"), "hunter\n");
         assertEquals(

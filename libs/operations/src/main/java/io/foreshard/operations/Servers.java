@@ -142,12 +142,18 @@ public final class Servers implements AutoCloseable {
      * @throws OperationException if the configuration has no such partition
      */
     public AsyncPartitionStore store(PartitionId id) {
-        return stores.computeIfAbsent(id, unused -> openStores.add(open(options(id))));
+        return stores.computeIfAbsent(id, unused -> keepOpen(options(id)));
     }
 
     /** Returns whatever answers at the partition's address, for a caller that examines it itself. */
     public AsyncPartitionStore openUnverified(PartitionId id) {
-        return unverifiedStores.computeIfAbsent(id, unused -> openStores.add(open(optionsUnverified(id))));
+        return unverifiedStores.computeIfAbsent(id, unused -> keepOpen(optionsUnverified(id)));
+    }
+
+    private AsyncPartitionStore keepOpen(PartitionOptions options) {
+        AsyncPartitionStore store = openStores.add(open(options));
+        store.ignoreSlots(partition(options.id()).ignoredSlots());
+        return store;
     }
 
     /** Asks every store, for a command that should not begin unless it can use all of them. */

@@ -36,6 +36,9 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     Standbys standbys();
 
+    /** Leaves these replication slots and their receivers out of the standbys and the warnings. Only PostgreSQL has slots. */
+    default void ignoreSlots(List<String> names) {}
+
     @Override
     default CommandOutcome execute(ItemId item, StoreCommand command) {
         return join(executeAsync(item, command));

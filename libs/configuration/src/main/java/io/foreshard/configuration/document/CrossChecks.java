@@ -149,9 +149,23 @@ final class CrossChecks {
             values.<Region>find("partitions", name, "region")
                     .ifPresent(region -> checkRegion("partitions." + name + ".region", region.name()));
             checkHost("partitions", name);
+            checkIgnoredSlots(name);
             if (isKind("partitions", name, PartitionConfiguration.Kind.REDIS)) {
                 List<String> database = List.of("partitions", name, "database");
                 checkForm(database, "\\d{1,5}", "a Redis database number", "Give a number, e.g. 0.");
+            }
+        }
+    }
+
+    private void checkIgnoredSlots(String partition) {
+        for (String slot : values.<List<String>>find("partitions", partition, "ignoredSlots")
+                .orElse(List.of())) {
+            if (!slot.matches("[a-z0-9_]{1,63}")) {
+                add(
+                        "partitions." + partition + ".ignoredSlots",
+                        slot,
+                        "lower-case letters, digits and underscores, at most 63",
+                        "Give the slot_name that pg_replication_slots shows.");
             }
         }
     }

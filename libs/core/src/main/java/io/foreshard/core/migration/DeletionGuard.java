@@ -1,6 +1,7 @@
 package io.foreshard.core.migration;
 
 import io.foreshard.core.Home;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreCommand;
@@ -13,6 +14,9 @@ import java.util.Optional;
  * needs a fresh answer of the home. All methods are pure functions.
  */
 public final class DeletionGuard {
+
+    /** Begins the name of a standby that is known by its replication slot. */
+    public static final String SLOT = "slot ";
 
     private DeletionGuard() {}
 
@@ -40,9 +44,7 @@ public final class DeletionGuard {
             return Optional.of(new Signal.Failed(ticket, missingMove(evidence), true));
         }
         if (!evidence.standbysBehind().isEmpty()) {
-            String why = "its home " + evidence.home().partition() + " has standbys that have not received the move: "
-                    + String.join(", ", evidence.standbysBehind());
-            return Optional.of(new Signal.Failed(ticket, why));
+            return Optional.of(new Signal.Failed(ticket, laggingStandbys(evidence)));
         }
         return paused && isOldCopy(evidence.copy(), deletion)
                 ? Optional.of(new Signal.Failed(ticket, "an operator has paused migrations"))
@@ -106,6 +108,16 @@ public final class DeletionGuard {
     private static boolean isOldCopy(Holding copy, Effect.Delete deletion) {
         return copy.own().role() == Role.RELEASED
                 || copy.own().epoch() == deletion.home().epoch();
+    }
+
+    private static String laggingStandbys(Evidence evidence) {
+        PartitionId home = evidence.home().partition();
+        List<String> behind = evidence.standbysBehind();
+        String why = "its home " + home + " has standbys that have not received the move: " + String.join(", ", behind);
+        return behind.stream().anyMatch(name -> name.startsWith(SLOT))
+                ? why + "; if a slot serves no standby that may be promoted, drop it, or add it to partitions." + home
+                        + ".ignoredSlots and restart the executors"
+                : why;
     }
 
     private static String missingMove(Evidence evidence) {

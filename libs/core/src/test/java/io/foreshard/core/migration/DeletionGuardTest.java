@@ -105,7 +105,8 @@ class DeletionGuardTest {
         Signal.Failed failed =
                 DeletionGuard.objection(AFTER_COOLDOWN, evidence, false, 1).orElseThrow();
         assertFalse(failed.lasting());
-        assertTrue(failed.why().endsWith("slot pg_2"), failed.why());
+        assertTrue(failed.why().contains("the move: slot pg_2;"), failed.why());
+        assertTrue(failed.why().contains("partitions.us-east-1.ignoredSlots"), failed.why());
     }
 
     @Test

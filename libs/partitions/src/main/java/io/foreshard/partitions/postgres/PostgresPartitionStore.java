@@ -61,6 +61,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final RowItems rows;
     private final KnownRule rule;
     private final Standbys standbys;
+    private volatile List<String> ignoredSlots = List.of();
 
     /**
      * Opens no connection yet: a store that is down is reported by the first operation.
@@ -76,7 +77,10 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.commands = new PostgresCommands(options, pool, reads);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
-        this.standbys = new Standbys(options, () -> pool.read(PostgresStandbys::progress), InstantSource.system());
+        this.standbys = new Standbys(
+                options,
+                () -> pool.read(connection -> PostgresStandbys.progress(connection, ignoredSlots)),
+                InstantSource.system());
     }
 
     @Override
@@ -180,6 +184,11 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         return rule.isKnown()
                 ? question.apply(rule.get())
                 : CompletableFuture.supplyAsync(rule::read).thenCompose(question);
+    }
+
+    @Override
+    public void ignoreSlots(List<String> names) {
+        ignoredSlots = List.copyOf(names);
     }
 
     @Override
@@ -338,7 +347,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     public List<String> warnings() {
         return pool.read(connection -> Stream.of(
                         Statements.list(connection, PostgresStatements.WARNINGS, row -> row.getString(1)),
-                        PostgresStandbys.warnings(connection),
+                        PostgresStandbys.warnings(connection, ignoredSlots),
                         PostgresSchema.warnings(connection))
                 .flatMap(List::stream)
                 .toList());
