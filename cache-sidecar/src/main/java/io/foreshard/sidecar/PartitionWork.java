@@ -40,6 +40,7 @@ final class PartitionWork {
 
     private void initialize() {
         if (!initialized) {
+            guard.serveDuringAudit();
             guard.initialize(rule);
             initialized = true;
         }

@@ -82,6 +82,16 @@ enum Bug {
     AUDIT_IGNORES_CUSTOMERS,
     /** It lets a move commit whose freeze the store has lost. */
     AUDIT_IGNORES_MIGRATIONS,
+    /** A store stays open during its audit although its stamp is older than the confirmed one. */
+    AUDIT_SERVES_OLDER_STAMP,
+    /** It stays open although it is not the server that the process has admitted. */
+    AUDIT_SERVES_OTHER_SERVER,
+    /** It stays open after the audit has found a lost move. */
+    AUDIT_SERVES_AFTER_FINDING,
+    /** It stays open after the audit of another process has found one. */
+    AUDIT_IGNORES_NOTED_SETBACK,
+    /** A process takes any change of the proof for the completed audit of another process. */
+    SUPERSEDED_AUDIT_ACCEPTS_STORE,
     /** A repair does not see the old copies. */
     REPAIR_IGNORES_OLD_COPIES,
     /** The commit compares the map and not the record. */

@@ -169,7 +169,7 @@ public final class ModelPartitionStore implements PartitionStore {
         Map<String, Home> keptCustomers = Map.copyOf(customers);
         return () -> {
             items.clear();
-            keptItems.forEach(this::restore);
+            keptItems.stream().map(ModelItem::copy).forEach(this::restore);
             customers.clear();
             customers.putAll(keptCustomers);
         };

@@ -35,6 +35,11 @@ final class Setback {
             Bug.AUDIT_IGNORES_ITEMS,
             Bug.AUDIT_IGNORES_CUSTOMERS,
             Bug.AUDIT_IGNORES_MIGRATIONS,
+            Bug.AUDIT_SERVES_OLDER_STAMP,
+            Bug.AUDIT_SERVES_OTHER_SERVER,
+            Bug.AUDIT_SERVES_AFTER_FINDING,
+            Bug.AUDIT_IGNORES_NOTED_SETBACK,
+            Bug.SUPERSEDED_AUDIT_ACCEPTS_STORE,
             Bug.REPAIR_IGNORES_OLD_COPIES);
 
     private static final long WATCHED_MICROS = 4_000_000;
@@ -82,7 +87,8 @@ final class Setback {
             world.log(() -> "etcd is lost");
             records.loseEtcd();
         } else {
-            restore(world.dice.pick(cluster.stores));
+            StoreServer store = world.dice.pick(cluster.stores);
+            new ModelAudits(world, store.id(), new RestoredStore(store)).run();
             runUntil(() -> {
                 requireNoSecondHome();
                 return false;
@@ -116,23 +122,45 @@ final class Setback {
         runUntil(() -> watched.store.item(item).own().role() == awaited);
     }
 
-    /** No process uses a store before its audit, so the two are one step. Answers that it has sent before still arrive. */
-    private void restore(StoreServer store) {
-        world.log(() -> store.id() + " returns to an earlier state");
-        requireNonNull(backups.get(store)).run();
-        if (!world.has(Bug.AUDIT_IGNORES_MIGRATIONS)) {
-            cluster.records().stream()
-                    .filter(stored -> StoreAudit.mustAbort(
-                            stored,
-                            store.id(),
-                            ModelRecords.recordOf(
-                                    store.store.item(stored.record().item()))))
-                    .forEach(records::abort);
+    /** No executor uses a store during its audit, so no time passes meanwhile. Answers that the store has sent before still arrive. */
+    private final class RestoredStore implements ModelAudits.Subject {
+        private final StoreServer store;
+
+        RestoredStore(StoreServer store) {
+            this.store = store;
         }
-        correctUntilDone(evidence -> audit(evidence, store).stream()
-                .filter(step -> !world.has(
-                        step instanceof Correction.SetHome ? Bug.AUDIT_IGNORES_CUSTOMERS : Bug.AUDIT_IGNORES_ITEMS))
-                .toList());
+
+        @Override
+        public void restore() {
+            world.log(() -> store.id() + " returns to an earlier state");
+            requireNonNull(backups.get(store)).run();
+        }
+
+        @Override
+        public void abortUndecided() {
+            if (!world.has(Bug.AUDIT_IGNORES_MIGRATIONS)) {
+                cluster.records().stream()
+                        .filter(stored -> StoreAudit.mustAbort(
+                                stored,
+                                store.id(),
+                                ModelRecords.recordOf(
+                                        store.store.item(stored.record().item()))))
+                        .forEach(records::abort);
+            }
+        }
+
+        @Override
+        public boolean correctSome() {
+            return applySome(evidence -> audit(evidence, store).stream()
+                    .filter(step -> !world.has(
+                            step instanceof Correction.SetHome ? Bug.AUDIT_IGNORES_CUSTOMERS : Bug.AUDIT_IGNORES_ITEMS))
+                    .toList());
+        }
+
+        @Override
+        public void requireNoSecondHome() {
+            Setback.this.requireNoSecondHome();
+        }
     }
 
     private static List<Correction> audit(Evidence evidence, StoreServer store) {
@@ -163,17 +191,24 @@ final class Setback {
         return evidence;
     }
 
-    /** Each pass ends after some of its steps, as a crash would end it. */
     private void correctUntilDone(Function<Evidence, List<Correction>> decide) {
         for (int pass = 0; pass < MAX_PASSES; pass++) {
-            List<Correction> steps =
-                    records.all().stream().map(decide).flatMap(List::stream).toList();
-            if (steps.isEmpty()) {
+            if (!applySome(decide)) {
                 return;
             }
-            steps.stream().limit(1L + world.dice.below(steps.size())).forEach(records::apply);
         }
         throw new Violation("audits and repairs end", records.all().toString());
+    }
+
+    /** A pass ends after some of its steps, as a crash would end it. Returns whether there were any. */
+    private boolean applySome(Function<Evidence, List<Correction>> decide) {
+        List<Correction> steps =
+                records.all().stream().map(decide).flatMap(List::stream).toList();
+        if (steps.isEmpty()) {
+            return false;
+        }
+        steps.stream().limit(1L + world.dice.below(steps.size())).forEach(records::apply);
+        return true;
     }
 
     /** An item that nobody has written yet shows where its customer's new items would be accepted. */

@@ -37,29 +37,47 @@ public final class Auditor {
     private static final long OVERLAP = 1_000;
 
     private static final int MAX_PASSES = 10;
-    private static final int PAGE = 200;
+    private static final int PAGE = 500;
+
+    /** A command has no store to close, and its verdict needs the whole audit. */
+    private static final AuditControl TO_THE_END = new AuditControl() {
+        @Override
+        public boolean shouldContinue() {
+            return true;
+        }
+
+        @Override
+        public void onSetback() {}
+    };
 
     private final EtcdClient etcd;
     private final AsyncPartitionStore store;
     private final Examination examination;
     private final boolean corrects;
+    private final AuditControl control;
     private long findings;
 
-    private Auditor(EtcdClient etcd, AsyncPartitionStore store, Examination examination, boolean corrects) {
+    private Auditor(
+            EtcdClient etcd,
+            AsyncPartitionStore store,
+            Examination examination,
+            boolean corrects,
+            AuditControl control) {
         this.etcd = etcd;
         this.store = store;
         this.examination = examination;
         this.corrects = corrects;
+        this.control = control;
     }
 
     /** Returns whether the store has missed a change of a home. It changes nothing. */
     public static boolean hasLostMoves(EtcdClient etcd, AsyncPartitionStore store, Examination examination) {
-        return new Auditor(etcd, store, examination, false).run() > 0;
+        return new Auditor(etcd, store, examination, false, TO_THE_END).run() > 0;
     }
 
     /** Fences what the store has missed, notes the setback in etcd, and returns the number of corrections. */
-    static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination) {
-        long corrections = new Auditor(etcd, store, examination, true).run();
+    static long fence(EtcdClient etcd, AsyncPartitionStore store, Examination examination, AuditControl control) {
+        long corrections = new Auditor(etcd, store, examination, true, control).run();
         if (examination.trust() == Trust.BEHIND) {
             new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), false));
         }
@@ -73,12 +91,18 @@ public final class Auditor {
         // A new rule makes the store the home of customers whose entries are older than its stamp.
         boolean lacksRule = held.epoch() < ofEtcd.epoch();
         for (MapSurvey survey : MapSurvey.all(etcd, lacksRule ? ofEtcd : held)) {
+            if (!control.shouldContinue()) {
+                break;
+            }
             store.records(survey.group()).ifPresent(records -> {
                 if (corrects) {
                     abortUndecided(survey, records);
                 }
                 survey.changedSince(
-                        lacksRule ? 0 : examination.proof().epoch() - OVERLAP, page -> audit(survey, records, page));
+                        lacksRule ? 0 : examination.proof().epoch() - OVERLAP,
+                        PAGE,
+                        control::shouldContinue,
+                        page -> audit(survey, records, page));
             });
         }
         return findings;
@@ -91,8 +115,8 @@ public final class Auditor {
                 .filter(stored ->
                         survey.covers(stored.record().item()) && StoreAudit.mayHaveReached(stored.record(), store.id()))
                 .toList();
-        if (!undecided.isEmpty() && !store.stamps().prove().equals(examination.proof())) {
-            throw interrupted(); // another process has completed the audit, and these migrations may have begun since
+        if (!undecided.isEmpty() && !control.shouldContinue()) {
+            return; // another process may have completed the audit, and these migrations may have begun since
         }
         for (List<StoredRecord> page : Lists.partition(undecided, PAGE)) {
             Map<String, StoreRecords> held = records.read(page.stream()
@@ -122,7 +146,7 @@ public final class Auditor {
 
     private void audit(MapSurvey survey, OwnerRecords records, Set<String> customers) {
         Set<String> open = customers;
-        for (int pass = 1; !open.isEmpty(); pass++) {
+        for (int pass = 1; !open.isEmpty() && control.shouldContinue(); pass++) {
             if (pass > MAX_PASSES) {
                 throw interrupted();
             }
@@ -162,6 +186,7 @@ public final class Auditor {
     /** The note comes first: after a crash of this process, the next audit would find nothing to report. */
     private void correct(OwnerRecords records, List<Correction> corrections) {
         if (findings == 0) {
+            control.onSetback();
             new Setbacks(etcd).note(store.id(), examination.setback(Instant.now(), true));
         }
         corrections.forEach(new Corrector(etcd, Map.of(store.id(), store), Map.of(store.id(), records))::apply);

@@ -2,6 +2,7 @@ package io.foreshard.workflows.recovery;
 
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
@@ -48,8 +49,13 @@ final class EtcdStoreExaminer implements StoreExaminer {
     }
 
     @Override
-    public long fence(Examination examination) {
-        return Auditor.fence(etcd.get(), store(), examination);
+    public long fence(Examination examination, AuditControl control) {
+        return Auditor.fence(etcd.get(), store(), examination, control);
+    }
+
+    @Override
+    public boolean isSetbackNoted() {
+        return new Setbacks(etcd.get()).of(partition.id()).isPresent();
     }
 
     @Override

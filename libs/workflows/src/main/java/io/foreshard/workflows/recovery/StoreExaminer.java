@@ -19,7 +19,10 @@ interface StoreExaminer extends AutoCloseable {
     boolean hasLostMoves(Examination examination);
 
     /** As {@link Auditor#fence}. */
-    long fence(Examination examination);
+    long fence(Examination examination, AuditControl control);
+
+    /** Asks etcd whether any process has found that the store has gone back, since it was last reconciled. */
+    boolean isSetbackNoted();
 
     /** Records in the store that it has been audited, unless another process was faster. */
     void stamp(Examination examination, Instant now);

@@ -6,6 +6,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
+import io.foreshard.core.recovery.RunningAudit;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.Trust;
 import io.foreshard.core.store.StoreException;
@@ -50,6 +51,10 @@ public final class StoreGuard implements AutoCloseable {
     private volatile @Nullable RunningTask task;
     private volatile @Nullable Trust trust;
     private volatile int etcdFailures;
+    private volatile boolean servesDuringAudit;
+
+    /** This outlasts an audit that fails, so that losing etcd again does not open the store. */
+    private volatile boolean hasGoneBack;
 
     /** Asks nothing yet. */
     public StoreGuard(PartitionConfiguration partition, PartitionOptions options, EtcdClient etcd) {
@@ -80,6 +85,14 @@ public final class StoreGuard implements AutoCloseable {
                 ConfiguredPartitions.optionsUnverified(configuration, partition, from)
                         .withTimeouts(timeouts),
                 etcd);
+    }
+
+    /**
+     * Keeps a store that was admitted without etcd open during its audit, until it is shown to have gone back. This is for a process that serves clients. One
+     * that moves or deletes data on the word of a store has to wait for the audit.
+     */
+    public void serveDuringAudit() {
+        servesDuringAudit = true;
     }
 
     /** Further pools that are opened with these share the gate of the {@link #store}. */
@@ -141,12 +154,15 @@ public final class StoreGuard implements AutoCloseable {
 
     private Examination audited(Examination before) {
         trust = before.trust();
-        gate.closeForAudit();
+        Audit audit = new Audit(new RunningAudit(before.proof(), before.trust()));
+        closeUnlessAllowed(audit.running);
         try {
-            fence(before);
-            examiner.stamp(before, clock.instant());
+            fence(before, audit);
+            if (!audit.isSuperseded) {
+                examiner.stamp(before, clock.instant());
+            }
         } catch (StoreException e) {
-            if (PostgresFailures.isReadOnly(e)) {
+            if (PostgresFailures.isReadOnly(e) && gate.closed().isPresent()) {
                 gate.delay(READ_ONLY);
             }
             throw e;
@@ -155,8 +171,44 @@ public final class StoreGuard implements AutoCloseable {
         return examiner.examine();
     }
 
-    private void fence(Examination before) {
-        long corrections = examiner.fence(before);
+    private void closeUnlessAllowed(RunningAudit audit) {
+        if (audit.trust() == Trust.BEHIND) {
+            hasGoneBack = true;
+        }
+        boolean staysOpen = servesDuringAudit
+                && gate.closed().isEmpty()
+                && gate.admitted().filter(audit::allowsServing).isPresent();
+        if (!staysOpen) {
+            gate.closeForAudit();
+        }
+    }
+
+    /** Watches what other processes find while this one audits. Belongs to the auditing thread. */
+    private final class Audit implements AuditControl {
+        private final RunningAudit running;
+        private boolean isSuperseded;
+
+        Audit(RunningAudit running) {
+            this.running = running;
+        }
+
+        @Override
+        public boolean shouldContinue() {
+            isSuperseded = isSuperseded || running.isSupersededBy(examiner.prove());
+            if (!isSuperseded && gate.closed().isEmpty() && examiner.isSetbackNoted()) {
+                onSetback();
+            }
+            return !isSuperseded;
+        }
+
+        @Override
+        public void onSetback() {
+            closeUnlessAllowed(running.afterSetback());
+        }
+    }
+
+    private void fence(Examination before, AuditControl control) {
+        long corrections = examiner.fence(before, control);
         if (corrections > 0) {
             LOG.error(
                     "partition {} has gone back and has missed moves; {} of its records were corrected, and the customers in doubt are refused"
@@ -168,7 +220,10 @@ public final class StoreGuard implements AutoCloseable {
 
     private void decide(Examination examination, long changes) {
         trust = examination.trust();
-        if (!examination.trust().needsAudit()) {
+        if (examination.trust().needsAudit()) {
+            closeUnlessAllowed(new RunningAudit(examination.proof(), examination.trust()));
+        } else {
+            hasGoneBack = false;
             examination.refusal().ifPresentOrElse(gate::refuse, () -> gate.admit(examination.proof(), changes));
         }
     }
@@ -179,7 +234,7 @@ public final class StoreGuard implements AutoCloseable {
         etcdFailures = failures;
         boolean awaitsAudit =
                 gate.closed().filter(closed -> !closed.needsOperator()).isPresent();
-        if (awaitsAudit && failures == PATIENCE_WITH_ETCD && trust != Trust.BEHIND) {
+        if (awaitsAudit && failures == PATIENCE_WITH_ETCD && !hasGoneBack) {
             StoreProof proof = examiner.prove();
             if (gate.isPlausible(proof)) {
                 LOG.warn(

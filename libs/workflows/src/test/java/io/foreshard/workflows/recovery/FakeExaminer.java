@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A store and an etcd as fields. At first, etcd knows the store with its stamp of epoch 9. */
 final class FakeExaminer implements StoreExaminer {
 
+    static final int STEPS_PER_AUDIT = 3;
     static final PartitionId EU = new PartitionId("eu-1");
 
     /** No test connects to these addresses. */
@@ -54,6 +55,13 @@ final class FakeExaminer implements StoreExaminer {
     @Nullable
     StoreException stampFailure;
 
+    boolean isSetbackNoted;
+
+    /** Runs before each step of an audit. */
+    Runnable beforeStep = () -> {};
+
+    int steps;
+    int stamps;
     int examinations;
     int audits;
 
@@ -107,11 +115,23 @@ final class FakeExaminer implements StoreExaminer {
     }
 
     @Override
-    public long fence(Examination examination) {
+    public long fence(Examination examination, AuditControl control) {
         if (fenceFailure != null) {
             throw fenceFailure;
         }
+        for (int step = 0; step < STEPS_PER_AUDIT && control.shouldContinue(); step++) {
+            beforeStep.run();
+            steps++;
+            if (hasLostMoves) {
+                control.onSetback();
+            }
+        }
         return hasLostMoves(examination) ? 1 : 0;
+    }
+
+    @Override
+    public boolean isSetbackNoted() {
+        return isSetbackNoted;
     }
 
     @Override
@@ -119,6 +139,7 @@ final class FakeExaminer implements StoreExaminer {
         if (stampFailure != null) {
             throw stampFailure;
         }
+        stamps++;
         StoreStamp stamp = new StoreStamp(known.deployment(), known.issued(), now, proof.server());
         proof = new StoreProof(proof.partition(), proof.database(), proof.incarnation(), Optional.of(stamp));
     }

@@ -12,6 +12,8 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.StoreGate;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -136,6 +138,130 @@ class StoreGuardTest {
         }
 
         assertTrue(gate.closed().isPresent());
+    }
+
+    @Test
+    void theStampOfAnotherProcessEndsTheAudit() {
+        connectTo(FakeExaminer.proof("second", "first", 9));
+        world.beforeStep = () -> world.proof = FakeExaminer.proof("second", "second", 9);
+
+        guard.runRound();
+
+        gate.requireOpen();
+        assertEquals(1, world.steps);
+        assertEquals(0, world.stamps);
+    }
+
+    @Test
+    void aServerThatChangesDuringItsAuditIsClosedAndGetsNoStamp() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+        world.beforeStep = () -> world.proof = FakeExaminer.proof("third", "first", 9);
+
+        assertThrows(StoreException.class, guard::runRound);
+
+        assertTrue(gate.closed().isPresent());
+        assertEquals(0, world.stamps);
+    }
+
+    private void admitWithoutEtcd(long epoch) {
+        connectTo(FakeExaminer.proof("second", "first", epoch));
+        loseEtcdForTwoRounds();
+        gate.requireOpen();
+    }
+
+    private void loseEtcdForTwoRounds() {
+        world.isEtcdDown = true;
+        assertThrows(ControlPlaneException.class, guard::runRound);
+        assertThrows(ControlPlaneException.class, guard::runRound);
+        world.isEtcdDown = false;
+    }
+
+    /** Runs an audit, and returns the state of the gate at each of its steps. */
+    private String gateDuringAudit(Runnable inEachStep) {
+        List<String> states = new ArrayList<>();
+        world.beforeStep = () -> {
+            states.add(gate.closed().isEmpty() ? "open" : "closed");
+            inEachStep.run();
+        };
+        guard.runRound();
+        return String.join(" ", states);
+    }
+
+    @Test
+    void aServedStoreStaysOpenDuringItsAudit() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+
+        assertEquals("open open open", gateDuringAudit(() -> {}));
+    }
+
+    @Test
+    void aProcessThatMovesDataWaitsForTheAudit() {
+        admitWithoutEtcd(9);
+
+        assertEquals("closed closed closed", gateDuringAudit(() -> {}));
+    }
+
+    @Test
+    void aServedStoreClosesIfEtcdKnowsALaterStamp() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(5);
+
+        assertEquals("closed closed closed", gateDuringAudit(() -> {}));
+    }
+
+    @Test
+    void aServedStoreClosesIfItIsNotTheAdmittedServer() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+        world.proof = FakeExaminer.proof("third", "first", 9);
+
+        assertEquals("closed closed closed", gateDuringAudit(() -> {}));
+    }
+
+    @Test
+    void aServedStoreClosesAtTheFirstFinding() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+
+        assertEquals("open closed closed", gateDuringAudit(() -> world.hasLostMoves = true));
+    }
+
+    @Test
+    void aServedStoreClosesAtTheFindingOfAnotherProcess() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+
+        assertEquals("open closed closed", gateDuringAudit(() -> world.isSetbackNoted = true));
+    }
+
+    @Test
+    void aStoreWithLostMovesStaysClosedWhenEtcdFailsDuringItsAudit() {
+        connectTo(FakeExaminer.proof("second", "first", 9));
+        world.hasLostMoves = true;
+        world.beforeStep = () -> {
+            if (world.steps > 0) {
+                throw new ControlPlaneException(ControlPlaneException.Code.UNREACHABLE, "etcd is down");
+            }
+        };
+        assertThrows(ControlPlaneException.class, guard::runRound);
+
+        loseEtcdForTwoRounds();
+
+        assertTrue(gate.closed().isPresent());
+    }
+
+    @Test
+    void aServedStoreThatIsReadOnlyStaysOpen() {
+        guard.serveDuringAudit();
+        admitWithoutEtcd(9);
+        world.stampFailure = new StoreException(
+                StoreException.Code.OVERLOADED, "gave up", new SQLException("in any language", "25006"));
+
+        assertThrows(StoreException.class, guard::runRound);
+
+        gate.requireOpen();
     }
 
     @Test

@@ -1,0 +1,32 @@
+package io.foreshard.core.recovery;
+
+/**
+ * Decides whether a process continues its {@link StoreAudit}, and whether it may serve the store meanwhile. Immutable.
+ *
+ * @param proof with which the audit began
+ * @param trust what the process has concluded so far
+ */
+public record RunningAudit(StoreProof proof, Trust trust) {
+
+    /** Returns the audit after this process or another one has found that the store has gone back. */
+    public RunningAudit afterSetback() {
+        return new RunningAudit(proof, Trust.BEHIND);
+    }
+
+    /**
+     * Returns whether a store that is open may stay so. That holds only for the very state that was admitted without etcd, while nothing is known against it.
+     *
+     * @param admitted the proof with which the process has opened the store
+     */
+    public boolean allowsServing(StoreProof admitted) {
+        return trust == Trust.RESTARTED && proof.equals(admitted);
+    }
+
+    /**
+     * Returns whether the audit has become pointless, because another process has completed one or the server has changed again. It then proves nothing: the
+     * process writes no stamp, and judges the new proof by {@link Trust#of}.
+     */
+    public boolean isSupersededBy(StoreProof latest) {
+        return !latest.equals(proof);
+    }
+}
