@@ -77,6 +77,12 @@ public final class HomeException extends RuntimeException {
                 Routing.Reason.UNREACHABLE, "UNAVAILABLE the home of '" + key + "' is in doubt: " + why);
     }
 
+    /** For a store that answers, and is being audited or is read-only. The code is TRYAGAIN, because an import repeats a command after it and stops at UNAVAILABLE. */
+    static HomeException notServing(Key key, String why) {
+        return new HomeException(
+                Routing.Reason.OVERLOADED, "TRYAGAIN the home of '" + key + "' cannot do this at present: " + why);
+    }
+
     /** For a question about the home of a customer who has none at present. */
     public static HomeException beingErased() {
         return new HomeException(Routing.Reason.MOVING, "TRYAGAIN the customer is being erased");

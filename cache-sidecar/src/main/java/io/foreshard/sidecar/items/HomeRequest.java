@@ -5,7 +5,10 @@ import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.StoreGate;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.runtime.Callbacks;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +30,9 @@ abstract class HomeRequest<R> {
     private long askedNanos;
     private long answeredNanos;
     private int attempts;
+
+    /** Why the latest attempt was not served, if load was not the cause. */
+    private @Nullable String obstacle;
 
     /** A strict read. */
     static final class Read extends HomeRequest<ItemCopy> {
@@ -139,6 +145,9 @@ abstract class HomeRequest<R> {
     }
 
     void goTo(Home next) {
+        if (!next.equals(home)) {
+            obstacle = null;
+        }
         home = next;
         askedNanos = System.nanoTime();
     }
@@ -155,7 +164,32 @@ abstract class HomeRequest<R> {
 
     int nextAttempt() {
         answeredNanos = System.nanoTime();
+        obstacle = null;
         return ++attempts;
+    }
+
+    /** Remembers the cause, because the request's time may end while it waits for the next attempt. */
+    int nextAttemptAfter(StoreException failure) {
+        int attempt = nextAttempt();
+        if (failure.getCause() instanceof StoreGate.Closed closed) {
+            obstacle = "partition " + home().partition() + " " + closed.getMessage();
+        } else if (PostgresFailures.isReadOnly(failure)) {
+            obstacle = "partition " + home().partition() + " is read-only";
+        }
+        return attempt;
+    }
+
+    /** Returns the answer for the client. A known obstacle explains better than the queue why the time has ended. */
+    HomeException failure(Routing.Reason reason, String why) {
+        String cause = obstacle;
+        if (cause == null) {
+            return HomeException.of(key, reason, why);
+        }
+        return switch (reason) {
+            case OVERLOADED -> HomeException.notServing(key, cause);
+            case UNKNOWN -> HomeException.of(key, reason, cause);
+            case MOVING, UNREACHABLE, BROKEN -> HomeException.of(key, reason, why);
+        };
     }
 
     int attempts() {

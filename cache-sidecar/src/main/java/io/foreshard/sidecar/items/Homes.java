@@ -290,7 +290,7 @@ public final class Homes implements AutoCloseable {
         } else if (request instanceof HomeRequest.Read && reason == Routing.Reason.UNKNOWN) {
             reported = Routing.Reason.UNREACHABLE;
         }
-        request.result().completeExceptionally(HomeException.of(request.key(), reported, why));
+        request.result().completeExceptionally(request.failure(reported, why));
     }
 
     /** Returns the budget for values that have been read, until their batch ends. */
@@ -389,14 +389,11 @@ public final class Homes implements AutoCloseable {
         if (request instanceof HomeRequest.Write write && failure.code().mayHaveHappened()) {
             write.unanswered = true;
         }
-        int attempt = request.nextAttempt();
+        int attempt = request.nextAttemptAfter(failure);
         unlessElsewhere(request, attempt, () -> {
             Routing.Step step = routing.afterFailure(failure.code(), attempt, request.elapsedMillis());
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
-            } else if (failure.getCause() instanceof StoreGate.Closed closed
-                    && step instanceof Routing.Step.GiveUp end) {
-                giveUp(request, end.reason(), "partition " + request.home().partition() + " " + closed.getMessage());
             } else {
                 take(request, step);
             }

@@ -79,7 +79,7 @@ class RecoveryIT {
                     "the cause",
                     () -> customers
                             .refusalOf(sidecar -> sidecar.get("reader:cart"))
-                            .matches("OVERLOADED .* partition eu-pg has restarted and is read-only.*"));
+                            .matches("TRYAGAIN .* partition eu-pg has restarted and is read-only.*"));
         } finally {
             deployment.sql(EU, "ALTER SYSTEM RESET default_transaction_read_only");
             deployment.sql(EU, "SELECT pg_reload_conf()");
