@@ -9,6 +9,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.partitions.postgres.PostgresFailures;
+import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.runtime.Callbacks;
 import java.util.List;
 import java.util.Objects;
@@ -175,6 +176,8 @@ abstract class HomeRequest<R> {
             obstacle = "partition " + home().partition() + " " + closed.getMessage();
         } else if (PostgresFailures.isReadOnly(failure)) {
             obstacle = "partition " + home().partition() + " is read-only";
+        } else if (RedisFailures.isReplica(failure)) {
+            obstacle = "partition " + home().partition() + " is a read-only replica";
         }
         return attempt;
     }
@@ -187,8 +190,8 @@ abstract class HomeRequest<R> {
         }
         return switch (reason) {
             case OVERLOADED -> HomeException.notServing(key, cause);
-            case UNKNOWN -> HomeException.of(key, reason, cause);
-            case MOVING, UNREACHABLE, BROKEN -> HomeException.of(key, reason, why);
+            case UNKNOWN, UNREACHABLE -> HomeException.of(key, reason, cause);
+            case MOVING, BROKEN -> HomeException.of(key, reason, why);
         };
     }
 

@@ -25,11 +25,12 @@ final class PoolSettings {
 
     /**
      * The server ends a session, and frees its customer, a minute after the application has vanished. Values that were set for the server, the role or the
-     * connection stay. This is a statement, because poolers refuse unknown start-up parameters.
+     * connection stay. This is a statement, because poolers refuse unknown start-up parameters. A user timeout is left to the application, since it would also end
+     * a COPY whose reader pauses.
      */
     private static final String KEEP_ALIVES = """
             SELECT set_config(name, wanted, false) FROM pg_catalog.pg_settings
-            JOIN (VALUES ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '10'), ('tcp_keepalives_count', '4'), ('tcp_user_timeout', '60000'))
+            JOIN (VALUES ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '10'), ('tcp_keepalives_count', '4'))
                 AS ours (name, wanted) USING (name)
             WHERE source = 'default'""";
 

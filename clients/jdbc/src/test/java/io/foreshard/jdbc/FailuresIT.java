@@ -185,18 +185,18 @@ class FailuresIT {
     @Test
     void the_server_watches_the_application_but_does_not_limit_its_transactions() throws SQLException {
         String limits = "SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings WHERE name ~ '^(tcp|idle_in)_'";
-        assertEquals("0 4 20 10 60000", query(patient, limits));
+        assertEquals("0 4 20 10 0", query(patient, limits));
         try (ForeshardDataSource own = partitions
                 .builder()
                 .pool((home, config) -> {
                     config.setAutoCommit(false);
                     config.setMaximumPoolSize(1);
                     config.addDataSourceProperty("options", "-c tcp_keepalives_count=7");
-                    config.setConnectionInitSql("SET tcp_user_timeout = 0");
+                    config.setConnectionInitSql("SET tcp_keepalives_idle = 30");
                 })
                 .build()) {
-            assertEquals("0 7 20 10 0", query(own, limits));
-            assertEquals("0 7 20 10 0", query(own, limits), "after a rollback");
+            assertEquals("0 7 30 10 0", query(own, limits));
+            assertEquals("0 7 30 10 0", query(own, limits), "after a rollback");
         }
     }
 

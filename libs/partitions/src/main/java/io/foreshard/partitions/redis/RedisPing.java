@@ -19,8 +19,13 @@ public final class RedisPing implements StorePing {
     @Override
     public void send() {
         try {
-            client.ping();
+            client.eval(RedisScripts.PING.source());
         } catch (JedisException e) {
+            if (RedisFailures.isFromReplica(e)) {
+                // That is an answer, so requests go on and learn the cause. The next ping follows the address.
+                client.getPool().clear();
+                return;
+            }
             throw RedisFailures.of(options, true, e);
         }
     }

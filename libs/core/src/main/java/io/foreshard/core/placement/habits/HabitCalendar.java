@@ -7,7 +7,7 @@ import java.util.function.IntPredicate;
  * which the item was elsewhere says nothing: a cancelled trip does not speak against the usual time of the return.
  *
  * @param keptDays has the bit of each age at which the change came
- * @param stayed tells whether the item could have made the change at an age, but did not make it at that very time
+ * @param stayed says whether the item could have made the change at an age, but did not make it at that very time
  */
 record HabitCalendar(long keptDays, IntPredicate stayed) {
 
