@@ -43,6 +43,10 @@ record Components(StackPlan plan, Supplier<Release> installed) {
 
     private static final long CACHE_BYTES = 64L << 20;
 
+    /** A heartbeat takes about a round trip. With the pre-vote, a member that returns does not depose the leader. */
+    private static final Map<String, String> DISTANT_ETCD_FLAGS =
+            Map.of("heartbeat-interval", "200", "election-timeout", "2000", "pre-vote", "true");
+
     /** What everything else needs: Kafka first, since it takes longest. */
     List<Component> servers() {
         List<Component> components = new ArrayList<>(List.of(kafka()));
@@ -51,7 +55,8 @@ record Components(StackPlan plan, Supplier<Release> installed) {
             components.add(region.storeKind() == Kind.POSTGRES ? postgres(region) : redisStore(region));
             components.add(cache(region));
         }
-        components.add(proxy());
+        // Members in different regions cannot elect a leader until the proxy runs.
+        components.add(plan.options.etcdPerRegion ? 1 : components.size(), proxy());
         return components;
     }
 
@@ -93,9 +98,10 @@ record Components(StackPlan plan, Supplier<Release> installed) {
     }
 
     private Component etcd(EtcdMember member) {
-        Supplier<Server> starter =
-                () -> EtcdServer.startMember(folder(member.name()), member, plan.etcd, plan.options.etcdFlags);
-        return new Component(member.name(), "etcd", controlPlane(), starter);
+        Map<String, String> flags = new HashMap<>(plan.options.etcdPerRegion ? DISTANT_ETCD_FLAGS : Map.of());
+        flags.putAll(plan.options.etcdFlags);
+        Supplier<Server> starter = () -> EtcdServer.startMember(folder(member.name()), member, plan.etcd, flags);
+        return new Component(member.name(), "etcd", plan.regionOf(member).name(), starter);
     }
 
     private Component postgres(RegionPlan region) {

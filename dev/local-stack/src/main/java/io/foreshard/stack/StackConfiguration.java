@@ -56,7 +56,13 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
         document.set("regions", plan.options.regions.stream().map(Region::name).toList());
         plan.options.roundTrips.forEach((from, row) ->
                 row.forEach((to, roundTrip) -> document.set(List.of("roundTrips", from.name(), to.name()), roundTrip)));
-        document.set("controlPlane.regions", List.of(plan.options.controlPlane().name()));
+        document.set(
+                "controlPlane.regions",
+                plan.etcd.stream()
+                        .map(plan::regionOf)
+                        .distinct()
+                        .map(Region::name)
+                        .toList());
     }
 
     private void controlPlane() {
@@ -75,12 +81,11 @@ record StackConfiguration(StackPlan plan, ConfigurationDocument document) {
                 "etcd.endpoints",
                 plan.etcd.stream().map(member -> endpoint(member.port())).toList());
         for (Region region : plan.options.regions) {
-            List<Endpoint> distant = plan.etcd.stream()
-                    .flatMap(member -> plan.portFrom(region, member.name()).stream())
+            List<Endpoint> members = plan.etcdPortsFrom(region).stream()
                     .map(StackConfiguration::endpoint)
                     .toList();
-            if (!distant.isEmpty()) {
-                document.set(List.of("etcd", "endpointsFrom", region.name()), distant);
+            if (!members.isEmpty()) {
+                document.set(List.of("etcd", "endpointsFrom", region.name()), members);
             }
         }
     }

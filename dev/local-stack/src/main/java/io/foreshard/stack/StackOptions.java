@@ -37,6 +37,9 @@ public final class StackOptions {
     public int executors = 2;
     public int etcdMembers = 1;
 
+    /** Whether each region has an etcd member of its own, instead of {@link #etcdMembers} in the first region. */
+    public boolean etcdPerRegion;
+
     /** Whether the stack submits both jobs to its standalone Flink, or leaves that to the user. */
     public boolean submitsJobs = true;
 
@@ -76,7 +79,7 @@ public final class StackOptions {
         return new StackOptions(runFolder);
     }
 
-    /** Where Kafka and etcd run. */
+    /** Where Kafka runs, and etcd unless each region has a member. */
     public Region controlPlane() {
         return regions.get(0);
     }

@@ -55,7 +55,7 @@ final class StackPlan implements AutoCloseable {
     /** Of all its users, if it has any. */
     final String kafkaPassword = password();
 
-    /** One is named etcd, several have a number. */
+    /** One is named etcd, several have a number or the name of their region. */
     final List<EtcdMember> etcd = new ArrayList<>();
 
     /** Of the supervisor itself. */
@@ -66,9 +66,7 @@ final class StackPlan implements AutoCloseable {
         this.options = options;
         this.runFolder = RunFolder.reachable(options.runFolder);
         this.configurationFile = runFolder.resolve("foreshard.yaml");
-        for (int i = 1; i <= options.etcdMembers; i++) {
-            etcd.add(new EtcdMember(options.etcdMembers == 1 ? "etcd" : "etcd-" + i, port(), port()));
-        }
+        planEtcd();
         for (int i = 0; i < options.executors; i++) {
             executorPorts.add(port());
         }
@@ -95,6 +93,43 @@ final class StackPlan implements AutoCloseable {
     public void close() {
         leases.forEach(PortLease::close);
         leases.clear();
+    }
+
+    Region regionOf(EtcdMember member) {
+        return options.etcdPerRegion ? options.regions.get(etcd.indexOf(member)) : options.controlPlane();
+    }
+
+    /** Returns the ports that the clients of a region use for etcd, or none if they use those of all members. */
+    List<Integer> etcdPortsFrom(Region from) {
+        return options.etcdPerRegion
+                ? List.of(etcd.get(options.regions.indexOf(from)).port())
+                : etcd.stream()
+                        .flatMap(member -> portFrom(from, member.name()).stream())
+                        .toList();
+    }
+
+    private void planEtcd() {
+        if (options.etcdPerRegion) {
+            options.regions.forEach(region -> etcd.add(new EtcdMember("etcd-" + region, port(), port(), port())));
+            etcd.forEach(to -> etcd.forEach(from -> links.add(peerLink(from, to))));
+            return;
+        }
+        for (int i = 1; i <= options.etcdMembers; i++) {
+            etcd.add(new EtcdMember(options.etcdMembers == 1 ? "etcd" : "etcd-" + i, port(), port()));
+        }
+    }
+
+    /** A member's link to itself carries the requests that name no sender, such as probes and forwarded lease renewals. */
+    private LinkSpec peerLink(EtcdMember from, EtcdMember to) {
+        boolean local = from.equals(to);
+        return new LinkSpec(
+                linkName(regionOf(from), to.name()),
+                regionOf(from).name(),
+                regionOf(to).name(),
+                to.advertisedPeerPort(),
+                to.peerPort(),
+                local ? 0 : roundTrip(regionOf(from), regionOf(to)).toNanos() / 1e6,
+                local ? "" : from.senderHeader());
     }
 
     private RegionPlan planRegion(Region region, int index, Map<String, String> earlierPasswords) {
@@ -132,7 +167,9 @@ final class StackPlan implements AutoCloseable {
             int listen = port();
             int advertised = addLink(from, control, "kafka", listen);
             kafkaViews.put(from, new KafkaOptions.View(listen, advertised));
-            etcd.forEach(member -> addLink(from, control, member.name(), member.port()));
+            if (!options.etcdPerRegion) {
+                etcd.forEach(member -> addLink(from, control, member.name(), member.port()));
+            }
         }
     }
 

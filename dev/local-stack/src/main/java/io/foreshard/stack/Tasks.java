@@ -50,10 +50,18 @@ public final class Tasks implements AutoCloseable {
 
     /** Waits for all that were started, at most this long for the next one; the first failure is thrown immediately. */
     public void awaitAll(Duration timeout) throws InterruptedException {
+        awaitAllReporting(timeout, () -> {
+            throw new IllegalStateException("a " + name + " does not end within " + timeout.toSeconds() + " s");
+        });
+    }
+
+    /** Waits for all that were started, and runs the report whenever none has ended for this interval. */
+    public void awaitAllReporting(Duration interval, Runnable report) throws InterruptedException {
         while (pending.get() > 0) {
-            Future<?> next = ended.poll(timeout.toSeconds(), TimeUnit.SECONDS);
+            Future<?> next = ended.poll(interval.toSeconds(), TimeUnit.SECONDS);
             if (next == null) {
-                throw new IllegalStateException("a " + name + " does not end within " + timeout.toSeconds() + " s");
+                report.run();
+                continue;
             }
             pending.decrementAndGet();
             await(next);

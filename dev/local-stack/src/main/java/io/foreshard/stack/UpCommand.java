@@ -50,6 +50,11 @@ final class UpCommand extends FolderCommand {
     @Option(names = "--executors", paramLabel = "COUNT", description = "Migration executors, 0 to 9 (default: 2).")
     private int executors = 2;
 
+    @Option(
+            names = "--etcd-per-region",
+            description = "Run an etcd member in each region, as far apart as the regions are.")
+    private boolean etcdPerRegion;
+
     @Option(names = "--no-sidecars", negatable = true, description = "Leave the sidecars out.")
     private boolean withoutSidecars;
 
@@ -110,6 +115,7 @@ final class UpCommand extends FolderCommand {
             stack.flink = flink;
             stack.submitsJobs = !withoutJobs;
             stack.executors = executors;
+            stack.etcdPerRegion = etcdPerRegion;
             stack.sidecars = !withoutSidecars;
             stack.timeScale = scale();
             if (logMapping != null) {

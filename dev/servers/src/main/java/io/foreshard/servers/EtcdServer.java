@@ -12,12 +12,14 @@ public final class EtcdServer extends Server {
 
     private static final String SINGLE = "single";
 
+    private final EtcdMember member;
     private final List<EtcdMember> cluster;
     private final Map<String, String> flags;
 
     /** @param cluster empty for a member that is alone */
     private EtcdServer(Path folder, EtcdMember member, List<EtcdMember> cluster, Map<String, String> flags) {
         super(member.name(), folder, Duration.ofSeconds(60), List.of(member.port(), member.peerPort()));
+        this.member = member;
         this.cluster = List.copyOf(cluster);
         this.flags = Map.copyOf(flags);
     }
@@ -71,7 +73,7 @@ public final class EtcdServer extends Server {
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + (cluster.isEmpty() ? peer : member.peerUrl()),
                 "--initial-cluster=" + (cluster.isEmpty() ? SINGLE + "=" + peer : members),
                 "--auto-compaction-retention=1h",
                 "--logger=zap",

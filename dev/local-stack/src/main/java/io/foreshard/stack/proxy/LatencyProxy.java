@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Listens on the loopback port of each link and carries every connection to the link's target with its delay.
@@ -36,7 +37,11 @@ public final class LatencyProxy implements AutoCloseable {
      */
     public LatencyProxy(List<LinkSpec> specs) {
         try {
-            specs.forEach(this::listen);
+            specs.forEach(spec -> links.add(new Link(spec)));
+            links.stream()
+                    .collect(Collectors.groupingBy(link -> link.spec().listenPort()))
+                    .values()
+                    .forEach(this::listen);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -57,8 +62,8 @@ public final class LatencyProxy implements AutoCloseable {
         return links.stream().map(Link::report).toList();
     }
 
-    private void listen(LinkSpec spec) {
-        Link link = new Link(spec);
+    private void listen(List<Link> ofPort) {
+        LinkSpec spec = ofPort.get(0).spec();
         ChannelFuture bound = loops.serving(new ServerBootstrap())
                 .option(ChannelOption.SO_BACKLOG, 1024)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -69,7 +74,7 @@ public final class LatencyProxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel client) {
-                        connect(link, client);
+                        accept(ofPort, client);
                     }
                 })
                 .bind(LOOPBACK, spec.listenPort())
@@ -78,10 +83,17 @@ public final class LatencyProxy implements AutoCloseable {
             throw new IllegalStateException("link " + spec.name() + " cannot listen on port " + spec.listenPort() + ": "
                     + bound.cause().getMessage());
         }
-        links.add(link);
     }
 
-    private void connect(Link link, SocketChannel client) {
+    private void accept(List<Link> ofPort, SocketChannel client) {
+        if (ofPort.size() == 1) {
+            connect(ofPort.get(0), client, new byte[0]);
+        } else {
+            client.pipeline().addLast(new LinkChooser(ofPort, (link, received) -> connect(link, client, received)));
+        }
+    }
+
+    private void connect(Link link, SocketChannel client, byte[] received) {
         long acceptedNanos = System.nanoTime();
         int target = link.targetPort();
         loops.connecting(client.eventLoop())
@@ -93,7 +105,8 @@ public final class LatencyProxy implements AutoCloseable {
                 .connect(LOOPBACK, target)
                 .addListener((ChannelFuture connected) -> {
                     if (connected.isSuccess() && link.admits(client) && link.targetPort() == target) {
-                        new ProxiedConnection(link, client, (SocketChannel) connected.channel(), acceptedNanos).start();
+                        new ProxiedConnection(link, client, (SocketChannel) connected.channel(), acceptedNanos)
+                                .start(received);
                     } else {
                         refuse(link, client, connected.channel());
                     }

@@ -1,6 +1,7 @@
 package io.foreshard.stack.proxy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
@@ -32,8 +33,12 @@ final class ProxiedConnection {
         this.toClient = new DelayedPipe(link, server, client, acceptedNanos + link.oneWayNanos(), this::streamEnded);
     }
 
-    void start() {
+    /** @param received what was already read from the client */
+    void start(byte[] received) {
         link.add(this);
+        if (received.length > 0) {
+            toServer.offer(Unpooled.wrappedBuffer(received));
+        }
         client.pipeline().addLast(new End(toServer, toClient));
         server.pipeline().addLast(new End(toClient, toServer));
         client.config().setAutoRead(true);
