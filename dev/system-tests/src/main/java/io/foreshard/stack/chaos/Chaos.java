@@ -6,6 +6,7 @@ import io.foreshard.stack.TerminalProgress;
 import io.foreshard.stack.report.CommandLines;
 import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,10 @@ public final class Chaos implements Callable<Integer> {
     private static final int VIOLATED = 3;
     private static final int MAX_MINUTES = 240;
 
-    @Option(names = "--minutes", paramLabel = "M", description = "Minutes with faults, 1 to 240 (default: 10)")
+    @Option(
+            names = "--minutes",
+            paramLabel = "M",
+            description = "Minutes in which faults become due, 1 to 240; the run takes longer (default: 10)")
     private int minutes = 10;
 
     @Option(names = "--out", paramLabel = "FILE", description = "Write the result as JSON")
@@ -70,6 +74,19 @@ public final class Chaos implements Callable<Integer> {
             description =
                     "Customers buy in a shop, too, whose rows migrate between two PostgreSQL partitions; then no partition is a Redis")
     private boolean tables;
+
+    @Option(
+            names = "--game-day",
+            description =
+                    "Instead of short faults, measure what three distant regions serve during silent outages of a minute")
+    private boolean gameDay;
+
+    @Option(
+            names = "--outages",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Only these outages of the game day: ${COMPLETION-CANDIDATES} (default: all)")
+    private List<RegionalOutage> outages = List.of(RegionalOutage.values());
 
     @Option(
             names = "--run-folder",
@@ -103,25 +120,58 @@ public final class Chaos implements Callable<Integer> {
         }
         requireFolder("--out", out);
         requireFolder("--history", history);
+        return gameDay ? runGameDay() : runFaults();
+    }
+
+    private int runGameDay() throws IOException, InterruptedException {
+        refuse("cannot be combined with --game-day", "--minutes", "--seed", "--faults", "--tables");
+        System.err.println("Game day with the outages " + outages + ". "
+                + ExpectedDuration.ofGameDay(outages.size()).inWords());
+        PrintWriter printed = spec.commandLine().getOut();
+        TerminalProgress starting = new TerminalProgress(System.err);
+        try (LocalStack stack = LocalStack.start(GameDay.stack(runFolder), starting)) {
+            ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
+            GameDayResult result = new GameDay(stack, outages, progress).run(historyFile(stack), printed);
+            result.printVerdict(printed);
+            if (out != null) {
+                Report.writeJson(result, out);
+            }
+            return result.passed() ? KEPT : VIOLATED;
+        }
+    }
+
+    private int runFaults() throws IOException, InterruptedException {
+        refuse("needs --game-day", "--outages");
         long chosen = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000) : seed;
         ChaosPlan plan = ChaosPlan.of(runFolder, Duration.ofMinutes(minutes), chosen, faults, tables);
         if (plan.kinds().isEmpty()) {
             throw mistake("--tables: there is no Redis partition for " + faults);
         }
         System.err.println("Seed " + chosen + ": " + plan.faults().size() + " faults in " + minutes + " min, "
-                + plan.rounds() + " of each kind");
+                + plan.rounds() + " of each kind. " + ExpectedDuration.of(plan).inWords());
         ChaosResult result;
         TerminalProgress starting = new TerminalProgress(System.err);
         try (LocalStack stack = LocalStack.start(plan.stack(), starting)) {
-            Path file = history == null ? stack.runFolder().resolve("history.jsonl") : history;
             ProgressLog progress = new ProgressLog(spec.commandLine().getErr());
-            result = new ChaosRun(plan, stack, file, progress).run();
+            result = new ChaosRun(plan, stack, historyFile(stack), progress).run();
         }
         if (out != null) {
             Report.writeJson(result.report(), out);
         }
         System.out.println(LoadResult.inWords(result.report()));
         return result.load().isClean() ? KEPT : VIOLATED;
+    }
+
+    private Path historyFile(LocalStack stack) {
+        return history == null ? stack.runFolder().resolve("history.jsonl") : history;
+    }
+
+    private void refuse(String reason, String... options) {
+        for (String option : options) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw mistake(option + " " + reason);
+            }
+        }
     }
 
     private void requireFolder(String option, @Nullable Path file) {

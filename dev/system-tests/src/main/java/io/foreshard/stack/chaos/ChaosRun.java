@@ -9,7 +9,6 @@ import io.foreshard.stack.report.ProgressLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** More would leave a small machine with nothing but starting JVMs. */
-    private static final int FAULTS_AT_ONCE = 3;
+    static final int FAULTS_AT_ONCE = 3;
 
     /** How long clients and migrations continue without faults. */
     private static final Duration AFTERMATH = Duration.ofSeconds(5);
@@ -94,9 +93,11 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             Map<FaultKind, Integer> done = play(faults, residency, load);
             // On a busy machine, the load alone can make every attempt of a command time out.
             load.stop();
+            progress.log("waiting for the operators' last commands and the evacuation");
             stopShop.run();
             interventions.finish();
             LoadResult seen = load.end(ChaosPlan.STALENESS_BOUND);
+            progress.log("checking residency, erasures and homes");
             List<Violation> misplaced = residency.end();
             Interventions.Counts counts = interventions.audit();
             operator.repeat("reconcile", "it does not find one home for each customer", operator::requireNoAlarm);
@@ -139,13 +140,19 @@ record ChaosRun(ChaosPlan plan, LocalStack stack, Path historyFile, ProgressLog 
             }
             TimeUnit.MILLISECONDS.sleep(STEP_MILLIS);
         }
-        int ended = done.values().stream().mapToInt(Integer::intValue).sum();
-        progress.log("the load continues until the last " + (next - ended) + " faults have ended");
+        progress.log("the load continues until the last " + (next - count(done)) + " faults have ended");
         // Each step of a fault has its own timeout. A rolling restart has many, and on a busy machine takes minutes.
-        faults.awaitAll(ChronoUnit.FOREVER.getDuration());
+        faults.awaitAllReporting(
+                Duration.ofNanos(REPORT_NANOS),
+                () -> progress.log(
+                        count(done) + " of " + schedule.size() + " faults have ended; " + actions.underWay()));
         stack.proxy().openAll();
         progress.log("the faults are over");
         TimeUnit.MILLISECONDS.sleep(AFTERMATH.toMillis());
         return done;
+    }
+
+    private static int count(Map<FaultKind, Integer> done) {
+        return done.values().stream().mapToInt(Integer::intValue).sum();
     }
 }

@@ -74,6 +74,31 @@ final class EtcdCluster {
         }
     }
 
+    /** Hands the leadership to this member. */
+    void elect(String name) throws InterruptedException {
+        repeat(name + " does not become the leader", () -> {
+            JsonNode status = call(portOf(name), "maintenance/status", Map.of());
+            String member = status.at("/header/member_id").asText();
+            call(portOf(leader()), "maintenance/transfer-leadership", Map.of("targetID", member));
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            return leads(portOf(name));
+        });
+    }
+
+    /** Whether this member answers a linearizable read, for which it needs a leader with a quorum. */
+    boolean serves(String name) throws InterruptedException {
+        try {
+            return call(portOf(name), "kv/range", Map.of("key", KEY), STATUS_TIMEOUT)
+                    .has("header");
+        } catch (IOException unanswered) {
+            return false;
+        }
+    }
+
+    private int portOf(String name) {
+        return ports.get(names.indexOf(name));
+    }
+
     /** Overwrites one key until etcd raises its alarm: what fills it is the history. */
     void fill() throws InterruptedException {
         byte[] value = new byte[VALUE_BYTES];

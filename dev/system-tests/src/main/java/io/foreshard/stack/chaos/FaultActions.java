@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -57,6 +58,16 @@ final class FaultActions {
             log.accept(kind.label() + " " + target + " for " + fault.duration().toMillis() / 1000.0 + " s");
             perform(kind.action(), target, fault.duration());
         });
+    }
+
+    /** Names what faults are working on, and where further ones wait. */
+    String underWay() {
+        return locks.entrySet().stream()
+                .filter(lock -> lock.getValue().isLocked())
+                .map(lock ->
+                        lock.getKey() + (lock.getValue().hasQueuedThreads() ? " (another fault waits for it)" : ""))
+                .sorted()
+                .collect(Collectors.joining(", ", "busy with ", ""));
     }
 
     /** Keeps two faults from hitting the same component or group at the same time. */

@@ -23,8 +23,9 @@ import redis.clients.jedis.params.SetParams;
  */
 final class SidecarConnection implements AutoCloseable {
 
+    static final int ANSWER_MILLIS = 8_000;
+
     private static final int CONNECT_MILLIS = 1_000;
-    private static final int ANSWER_MILLIS = 8_000;
     private static final int MAX_ERROR = 160;
 
     /** Error codes after which nothing was done. */

@@ -55,6 +55,16 @@ class FaultScheduleTest {
     }
 
     @Test
+    void the_estimate_lets_a_fourth_fault_wait_and_counts_four_starts_for_a_rolling_restart() {
+        PlannedFault kill = new PlannedFault(Duration.ofSeconds(5), FaultKind.SIDECAR_KILL, 0, Duration.ofSeconds(2));
+        PlannedFault rolling = new PlannedFault(Duration.ofSeconds(6), FaultKind.ROLLING_RESTART, 0, Duration.ZERO);
+
+        assertEquals(
+                Duration.ofSeconds(5 + 2 + 10 + 4 * 10),
+                ExpectedDuration.endOf(List.of(kill, kill, kill, rolling), Duration.ofSeconds(10)));
+    }
+
+    @Test
     void what_does_not_fit_is_refused() {
         assertThrows(IllegalArgumentException.class, () -> FaultSchedule.of(1, KINDS, 5, FaultSchedule.QUIET));
     }
