@@ -1,6 +1,5 @@
 package io.foreshard.stack.shop;
 
-import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.ItemId;
@@ -52,15 +51,17 @@ public final class Shop {
 
     /** It has no customers yet. */
     public static Shop open(LocalStack stack) {
-        ForeshardConfiguration configuration = stack.configuration();
-        List<PartitionConfiguration> partitions =
-                List.copyOf(configuration.partitions().values());
-        PartitionId first = partitions.get(0).id();
+        return open(
+                stack, stack.configuration().partitions().keySet().iterator().next());
+    }
+
+    /** @param adopted the home of all customers whom the shard map does not name */
+    public static Shop open(LocalStack stack, PartitionId adopted) {
         String schema = "SET search_path = public;" + Release.exampleResource(ITEM, "schema.sql") + ACCESS;
-        partitions.forEach(partition -> create(partition, schema));
+        stack.configuration().partitions().values().forEach(partition -> create(partition, schema));
         Shop shop = new Shop(stack);
         shop.foreshard("tables", "install", ITEM);
-        shop.foreshard("adopt", ITEM, "--partition", first.name());
+        shop.foreshard("adopt", ITEM, "--partition", adopted.name());
         return shop;
     }
 

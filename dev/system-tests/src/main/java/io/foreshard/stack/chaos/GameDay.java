@@ -1,5 +1,6 @@
 package io.foreshard.stack.chaos;
 
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.jdbc.ForeshardDataSource;
 import io.foreshard.servers.HealthCheck;
@@ -86,7 +87,8 @@ final class GameDay {
     private void prepare(History history, Tasks restarts) throws InterruptedException {
         progress.log("setting up the shop's tables, and a policy for each region");
         etcd.elect(etcdMember(RegionalOutage.US));
-        Shop shop = Shop.open(stack);
+        // In the adopted partition's region a guessed table home is right, so no sidecar restarts there.
+        Shop shop = Shop.open(stack, new PartitionId(RegionalOutage.US + "-1"));
         try (DirectStores map = DirectStores.open(stack.configuration(), region -> false)) {
             for (Region region : RegionalOutage.REGIONS) {
                 RegionCustomers customers = new RegionCustomers(

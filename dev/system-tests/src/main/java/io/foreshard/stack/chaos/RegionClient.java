@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import redis.clients.jedis.BuilderFactory;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
@@ -140,9 +141,11 @@ final class RegionClient {
         return customers.in(others.get(number % others.size())).changing(number);
     }
 
+    /** Reads every quiet key, so that the pipelines of the next outage compare keys that the sidecar has seen. */
     boolean reachesAllHomes() {
         return RegionalOutage.REGIONS.stream()
-                .allMatch(home -> readStrict(customers.in(home).quiet(0)) == Outcome.SERVED);
+                .flatMap(home -> IntStream.range(0, MIX / 2).mapToObj(customers.in(home)::quiet))
+                .allMatch(key -> readStrict(key) == Outcome.SERVED);
     }
 
     /** Returns a step for each key that this client has tried to write, which puts the key's value into the map. */
