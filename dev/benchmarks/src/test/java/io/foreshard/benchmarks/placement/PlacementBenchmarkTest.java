@@ -92,9 +92,10 @@ class PlacementBenchmarkTest {
         return early > 0 && early < 42 * 60_000;
     }
 
+    /** This needs the shipped price. At a lower one a rule follows two accesses in a row, and two strays can come in a row by chance. */
     @Test
     void tidesAreFollowedAheadAndStraysAreNot() throws IOException {
-        List<String> moves = decisions(write("tides.csv", tides(28)));
+        List<String> moves = decisions(write("tides.csv", tides(28)), "--cost=3");
         long ahead = moves.stream()
                 .filter(move -> Long.parseLong(move.split(",", -1)[0]) > START + 14 * 24 * HOUR)
                 .filter(PlacementBenchmarkTest::liesInThePauseBeforeItsTide)
