@@ -66,7 +66,7 @@ class SwitchoverIT {
         cache.demote();
         String refusal = String.valueOf(
                 assertThrows(JedisDataException.class, () -> strict.get(KEY)).getMessage());
-        assertTrue(refusal.startsWith("UNAVAILABLE "), refusal);
+        assertTrue(refusal.startsWith("TRYAGAIN ") && refusal.contains("read-only replica"), refusal);
         assertThatCommandsRefuse(configuration.cache(SidecarWorld.EU).orElseThrow());
 
         cache.moveAddress();

@@ -77,7 +77,7 @@ public final class HomeException extends RuntimeException {
                 Routing.Reason.UNREACHABLE, "UNAVAILABLE the home of '" + key + "' is in doubt: " + why);
     }
 
-    /** For a store that answers, and is being audited or is read-only. The code is TRYAGAIN, because an import repeats a command after it and stops at UNAVAILABLE. */
+    /** For a store that answers, and is being audited or is read-only. The code is TRYAGAIN, because an import repeats a command after it. */
     static HomeException notServing(Key key, String why) {
         return new HomeException(
                 Routing.Reason.OVERLOADED, "TRYAGAIN the home of '" + key + "' cannot do this at present: " + why);

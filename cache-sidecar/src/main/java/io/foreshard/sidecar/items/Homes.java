@@ -15,6 +15,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.WriteOutcome;
 import io.foreshard.partitions.Reachability;
 import io.foreshard.partitions.StoreGate;
+import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.memory.ByteBudget;
 import io.foreshard.sidecar.memory.HeapShare;
@@ -391,7 +392,12 @@ public final class Homes implements AutoCloseable {
         }
         int attempt = request.nextAttemptAfter(failure);
         unlessElsewhere(request, attempt, () -> {
-            Routing.Step step = routing.afterFailure(failure.code(), attempt, request.elapsedMillis());
+            // The address follows a switchover within moments, so the request waits as it does for a busy store.
+            StoreException.Code code =
+                    failure.code() == StoreException.Code.UNREACHABLE && RedisFailures.isReplica(failure)
+                            ? StoreException.Code.OVERLOADED
+                            : failure.code();
+            Routing.Step step = routing.afterFailure(code, attempt, request.elapsedMillis());
             if (failure.getCause() instanceof StoreGate.Closed closed && closed.needsOperator()) {
                 refuse(request, String.valueOf(closed.getMessage()));
             } else {

@@ -32,11 +32,17 @@ public final class ReachabilityProbe {
     /** Requests wait through a quick restart instead of failing. */
     private static final Duration MIN_SILENCE = Duration.ofSeconds(5);
 
+    /** The server logs each login that it refuses, so the next ones are left out. */
+    private static final int PINGS_SKIPPED_AFTER_REFUSAL = 10;
+
     private final PartitionId partition;
     private final Reachability reachability;
     private final Ticker ticker;
     private long answeredNanos;
     private long failures;
+
+    /** Belongs to the thread that pings. */
+    private int pingsToSkip;
 
     ReachabilityProbe(PartitionId partition, Reachability reachability, Ticker ticker) {
         this.partition = partition;
@@ -62,6 +68,10 @@ public final class ReachabilityProbe {
     }
 
     void ping(Runnable send) {
+        if (pingsToSkip > 0) {
+            pingsToSkip--;
+            return;
+        }
         try {
             send.run();
         } catch (StoreException e) {
@@ -69,6 +79,7 @@ public final class ReachabilityProbe {
                 noteFailure(e);
                 return;
             }
+            pingsToSkip = PINGS_SKIPPED_AFTER_REFUSAL;
             LOG.debug("partition '{}' answers with a refusal", partition, e);
         }
         noteAnswer();

@@ -116,12 +116,16 @@ public final class StoreGate {
             beforeUse.run();
         }
         Closed reason = closed;
-        if (reason != null && !Thread.currentThread().equals(examiner)) {
+        if (reason != null && !isExaminingThread()) {
             throw options.failure(
                     reason.needsOperator ? StoreException.Code.BROKEN : StoreException.Code.OVERLOADED,
                     String.valueOf(reason.getMessage()),
                     reason);
         }
+    }
+
+    public boolean isExaminingThread() {
+        return Thread.currentThread().equals(examiner);
     }
 
     /** Runs work whose blocking calls pass although the gate is closed. One thread at a time may do so. */

@@ -3,6 +3,7 @@ package io.foreshard.partitions;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
@@ -55,6 +56,12 @@ class ReachabilityProbeTest {
     void a_server_that_refuses_work_is_not_down() {
         failPings(10, 3, Code.OVERLOADED);
         assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void a_refused_ping_is_not_repeated_at_once() {
+        failPings(1, 3, Code.BROKEN);
+        probe.ping(() -> fail("it was repeated"));
     }
 
     @Test

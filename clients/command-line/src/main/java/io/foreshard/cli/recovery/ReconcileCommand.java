@@ -1,5 +1,6 @@
 package io.foreshard.cli.recovery;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.foreshard.cli.CommandFailure;
@@ -13,6 +14,7 @@ import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.workflows.recovery.Reconcile;
 import java.util.ArrayList;
@@ -120,8 +122,11 @@ public final class ReconcileCommand extends DeploymentCommand {
         }
     }
 
+    /** A replica has answered, and a login that is still waiting may be in the queue of a pooler. */
     private static boolean isSilent(StoreException failure) {
-        return failure.code() == StoreException.Code.UNREACHABLE && !RedisFailures.isReplica(failure);
+        return failure.code() == StoreException.Code.UNREACHABLE
+                && !RedisFailures.isReplica(failure)
+                && Throwables.getCausalChain(failure).stream().noneMatch(PostgresFailures::isPoolFull);
     }
 
     /** Returns whether nothing is left to do. */

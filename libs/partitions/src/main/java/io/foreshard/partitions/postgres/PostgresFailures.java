@@ -79,7 +79,7 @@ public final class PostgresFailures {
     }
 
     /** The pool attaches the failure of its last attempt to connect, if one has ended. */
-    private static boolean isPoolFull(Throwable failure) {
+    public static boolean isPoolFull(Throwable failure) {
         return failure instanceof SQLTransientConnectionException && failure.getCause() == null;
     }
 

@@ -262,7 +262,10 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     Connection connection() {
-        options.reachability().requireUp();
+        // The audit must not wait for the probe, whose check through this pool waits for the audit.
+        if (options.gate().filter(StoreGate::isExaminingThread).isEmpty()) {
+            options.reachability().requireUp();
+        }
         try {
             return passed(pool.getConnection());
         } catch (SQLException e) {
