@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
@@ -18,6 +19,7 @@ import io.foreshard.partitions.tables.CustomerSpellings;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.sidecar.command.HomeCommands;
+import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,6 +49,8 @@ final class SidecarStores implements HomeCommands.Partitions {
     private final Map<PartitionId, HomeCommands.Address> addresses = new HashMap<>();
 
     private final Map<PartitionId, Path> authorities = new HashMap<>();
+    private final Region region;
+    private final ForeshardConfiguration configuration;
     private final CustomerLookUps lookUps;
     private final CustomerSpellings spellings;
 
@@ -56,6 +60,8 @@ final class SidecarStores implements HomeCommands.Partitions {
             EtcdClient etcd,
             Resources resources,
             Supervisor supervisor) {
+        this.configuration = configuration;
+        this.region = region;
         configuration.partitions().forEach((id, partition) -> {
             StoreGuard guard = resources.add(
                     StoreGuard.of(configuration, partition, region, PartitionOptions.Timeouts.DEFAULT, etcd));
@@ -93,6 +99,11 @@ final class SidecarStores implements HomeCommands.Partitions {
     /** Returns those of this region. */
     Map<PartitionId, PartitionStore> local() {
         return local;
+    }
+
+    /** Returns the look-up of homes for this region. */
+    HomeMap homeMap(ShardMapReader reader) {
+        return new EtcdHomeMap(reader, configuration.toTopology(), region, configuration.controlPlaneRegions());
     }
 
     Reachability reachability(PartitionId partition) {
