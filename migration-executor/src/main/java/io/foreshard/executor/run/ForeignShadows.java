@@ -1,6 +1,7 @@
 package io.foreshard.executor.run;
 
 import io.foreshard.controlplane.controls.ControlKeys;
+import io.foreshard.controlplane.controls.OperatorControls.Cancellation;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.MigrationRecord;
 import io.foreshard.core.migration.Probation;
@@ -51,13 +52,17 @@ final class ForeignShadows implements AutoCloseable {
     }
 
     private StartResult overrule(MigrationRecord shadow) {
-        controls.cancel(shadow.item(), shadow.migrationId(), Probation.OVERRULED);
+        Cancellation earlier = controls.read().cancelled().get(shadow.item());
+        if (earlier != null && earlier.migrationId().equals(shadow.migrationId())) {
+            return StartResult.LATER;
+        }
+        long revision = controls.cancel(shadow.item(), shadow.migrationId(), Probation.OVERRULED);
         try {
             Thread.sleep(CANCELLATION_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        controls.endCancel(shadow.item());
+        controls.endCancel(shadow.item(), revision);
         return StartResult.LATER;
     }
 

@@ -112,16 +112,23 @@ public final class ControlKeys {
         delete(HOLD + item.key());
     }
 
-    /** Wants this migration aborted; without effect once it is committed, and on any other migration of the item. */
-    public void cancel(ItemId item, String migrationId, String reason) {
-        put(
-                CANCEL + item.key(),
-                signed(Json.object().put("migration", migrationId).put("reason", reason)));
+    /**
+     * Wants this migration aborted; without effect once it is committed, and on any other migration of the item.
+     *
+     * @return the revision by which {@link #endCancel} recognizes this cancellation
+     */
+    public long cancel(ItemId item, String migrationId, String reason) {
+        ByteSequence value = signed(Json.object().put("migration", migrationId).put("reason", reason));
+        String key = prefix + CANCEL + item.key();
+        return client.change("set " + key, List.of(), Ops.put(key, value))
+                .getHeader()
+                .getRevision();
     }
 
-    /** Withdraws the cancellation, when it is done or too late. */
-    public void endCancel(ItemId item) {
-        delete(CANCEL + item.key());
+    /** Withdraws a cancellation, when it is done or too late. One that somebody else has set since stays. */
+    public void endCancel(ItemId item, long revision) {
+        String key = prefix + CANCEL + item.key();
+        client.change("delete " + key, List.of(Ops.unchanged(key, revision)), Ops.delete(key));
     }
 
     /** Lets nothing more move into a partition. It ends an evacuation. */

@@ -10,6 +10,7 @@ import io.foreshard.controlplane.client.Fixtures;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.TemporaryFolder;
@@ -47,6 +48,18 @@ class PauseKeysIT {
         client.close();
         etcd.close();
         folder.close();
+    }
+
+    @Test
+    void withdrawingACancellationLeavesALaterOne() {
+        ItemId item = new ItemId("alice", "cart");
+        long executors = new ControlKeys(client).cancel(item, "m1", "overruled");
+        long operators = keys.cancel(item, "m2", "by mistake");
+
+        keys.endCancel(item, executors);
+        assertEquals("m2", keys.read().cancelled().get(item).migrationId());
+        keys.endCancel(item, operators);
+        assertEquals(List.of(), stored());
     }
 
     @Test

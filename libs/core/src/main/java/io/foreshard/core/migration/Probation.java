@@ -14,7 +14,7 @@ public final class Probation {
     public static final String CONFIRMED_EARLY = "CONFIRMED_EARLY";
 
     /** The detail of an abort contains this if the shadow has given way to a move to another target. */
-    public static final String OVERRULED = "demand has come from elsewhere";
+    public static final String OVERRULED = "a move to another target was requested";
 
     /** This is the detail of an abort at the deadline, if the shadow was needed. */
     static final String NOT_FROZEN_IN_TIME = "the shadow was confirmed, but the cutover did not come in time";

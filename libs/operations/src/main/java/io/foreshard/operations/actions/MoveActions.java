@@ -35,16 +35,16 @@ public record MoveActions(Servers servers) {
                 .orElseThrow(() -> OperationException.refused("no migration of " + item + " is under way"));
         requireUndecided(found);
         ControlKeys keys = new ControlKeys(servers.etcd(), author.name());
-        keys.cancel(item, found.migrationId(), author.reason());
+        long revision = keys.cancel(item, found.migrationId(), author.reason());
         try {
             awaitEnd(records, found, timeout);
         } catch (InterruptedException e) {
-            keys.endCancel(item);
+            keys.endCancel(item, revision);
             Thread.currentThread().interrupt();
             throw OperationException.unavailable("interrupted; the cancellation was withdrawn", e);
         } finally {
             if (!Thread.currentThread().isInterrupted()) {
-                keys.endCancel(item);
+                keys.endCancel(item, revision);
             }
         }
         return "migration " + found.migrationId() + " of " + item + " is aborted";
