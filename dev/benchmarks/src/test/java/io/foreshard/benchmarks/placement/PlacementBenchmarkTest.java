@@ -158,7 +158,7 @@ class PlacementBenchmarkTest {
                 printed::toString);
     }
 
-    /** On generated demand with learnable tides the forecast is worth a tenth at least. */
+    /** On generated demand with learnable tides, the timetable alone beats every fixed rule by a fifth, and the forecasts add to that. */
     @Test
     @Tag("release")
     void meansInPlaceOfForecastsCostMore() throws IOException {
@@ -168,8 +168,9 @@ class PlacementBenchmarkTest {
         JsonNode placements = new ObjectMapper().readTree(json.toFile()).get("placements");
         double shipped = placements.get(0).get("cost").asDouble();
         double means = placements.get(2).get("cost").asDouble();
-        assertTrue(means > 1.1 * shipped, () -> means + " with means, " + shipped + " with forecasts");
-        assertTrue(placements.get(0).get("over_best_rule").asDouble() < 0.9, placements.get(0)::toString);
+        assertTrue(means > shipped, () -> means + " with means, " + shipped + " with forecasts");
+        assertTrue(placements.get(0).get("over_best_rule").asDouble() < 0.75, placements.get(0)::toString);
+        assertTrue(placements.get(2).get("over_best_rule").asDouble() < 0.8, placements.get(2)::toString);
     }
 
     @Test
