@@ -7,6 +7,7 @@ import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
+import java.time.Instant;
 import java.util.HashMap;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,14 +33,19 @@ public final class LoggedAccesses implements AutoCloseable {
     /** Causes the anomaly NEW_REGION for the customer's cart. The key keeps the accesses in order. */
     public void breakHabit(String customer, Region usual, Region unusual) {
         for (int i = 0; i <= HABIT; i++) {
-            byte[] line = line(customer, "cart", i < HABIT ? usual : unusual).getBytes(UTF_8);
+            byte[] line = line(customer, "cart", i < HABIT ? usual : unusual, Instant.now())
+                    .getBytes(UTF_8);
             var unused = producer.send(new ProducerRecord<>(topic, RecordKeys.ofCustomer(customer), line));
         }
         producer.flush();
     }
 
     void send(String customer, String item, Region from) {
-        send(line(customer, item, from));
+        send(customer, item, from, Instant.now());
+    }
+
+    void send(String customer, String item, Region from, Instant time) {
+        send(line(customer, item, from, time));
     }
 
     void send(String line) {
@@ -47,12 +53,12 @@ public final class LoggedAccesses implements AutoCloseable {
         producer.flush();
     }
 
-    private static String line(String customer, String item, Region from) {
+    private static String line(String customer, String item, Region from, Instant time) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("customerId", customer)
                 .put("itemId", item)
-                .put("timestamp", System.currentTimeMillis())
+                .put("timestamp", time.toEpochMilli())
                 .put("region", from.name())
                 .toString();
     }

@@ -403,10 +403,15 @@ class OperatorQuestionsIT {
     @Order(15)
     void whyDoesItStayThoughItsRuleWouldFollow() throws Exception {
         operator.run(0, "policy", "set", "us-only", "--customers", "tom", "--regions", "us-east");
-        create("tom");
-        access("tom", HOME);
+        try (Jedis sidecar = new Jedis("127.0.0.1", stack.sidecarPort(HOME), CLIENT_TIMEOUT_MILLIS)) {
+            sidecar.clientNoTouchOn();
+            sidecar.set("tom:cart", "three apples");
+        }
+        // A visit of less than an hour would count as contention, which teaches the planner nothing.
+        Instant visit = Instant.now().minus(Duration.ofMinutes(61));
+        IntStream.range(0, 8).forEach(unused -> accesses.send("tom", "cart", HOME, visit.minusSeconds(10)));
         awaitKnownToPlanner("tom");
-        send("tom", FAR);
+        accesses.send("tom", "cart", FAR, visit);
         assertStays("tom", "POLICY", "does not allow", () -> {});
         IntStream.range(0, 4).forEach(unused -> send("tom", FAR));
         operator.explain(
