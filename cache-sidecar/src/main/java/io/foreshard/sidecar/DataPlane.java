@@ -62,7 +62,7 @@ final class DataPlane implements AutoCloseable {
                 settings.localCacheBytes(),
                 new Floors(FLOORS, staleness.clockSkew().toMillis()),
                 cacheable);
-        ReadPath.Caches caches = new ReadPath.Caches(local, regional);
+        ReadPath.Caches caches = new ReadPath.Caches(local, regional, settings.staleBounds());
         this.reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, shadows, homes, clock);
         this.writes = new WritePath(local, regional, homes, clock);
         this.updates = new Updates(reads, writes, settings.requestTimeout());

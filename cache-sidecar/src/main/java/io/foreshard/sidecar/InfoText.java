@@ -88,6 +88,7 @@ record InfoText(Region region, SidecarMetrics metrics, LocalCache local, RespSer
         lines.add("total_connections_received:" + listener.accepted());
         lines.add("rejected_connections:" + listener.rejected());
         lines.add("nearby_reads:" + (all - remote));
+        lines.add("stale_reads:" + metrics.staleReads());
         for (Tier tier : Tier.values()) {
             lines.add("reads_" + tier.name().toLowerCase(Locale.ROOT) + ":" + metrics.reads(tier));
         }

@@ -13,6 +13,7 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.MigrationRequest;
 import io.foreshard.schemas.codec.RecordCodec;
@@ -43,6 +44,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /** All that this process writes to Kafka, with one producer, and follows there. Thread-safe. */
 final class Messaging {
 
+    private static final Duration CATCH_UP_EVERY = Duration.ofMillis(250);
     private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(5);
 
     /** Of a requested migration. The write that needs it waits for seconds only, and the next one asks again. */
@@ -128,6 +130,7 @@ final class Messaging {
     void followChanges(ChangeFollower.Targets targets) {
         Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
         var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);
+        supervisor.start(Task.every("cache-catch-up", CATCH_UP_EVERY, targets.regional()::catchUp));
         supervisor.startLoop("change-follower", follower);
     }
 

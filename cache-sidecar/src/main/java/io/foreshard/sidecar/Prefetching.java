@@ -114,6 +114,7 @@ final class Prefetching {
         supervisor.start(prefetcher.task());
         traffic.count(prefetcher::fetchedBytes);
         supervisor.start(traffic.task(messaging::book));
+        metrics.watch(plane.reads());
         metrics.listen(prefetcher::accessed);
         plane.reads().listen(prefetcher);
         plane.local().onUnusedPrefetch(prefetcher::dropped);

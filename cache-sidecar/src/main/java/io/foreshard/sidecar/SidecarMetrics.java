@@ -7,6 +7,7 @@ import io.foreshard.partitions.ClockWatch;
 import io.foreshard.sidecar.items.Homes;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.ReadPath;
 import io.foreshard.sidecar.items.Served;
 import io.foreshard.sidecar.items.Tier;
 import io.foreshard.sidecar.items.Written;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Counts commands and accesses, and adds the accesses to the log. Thread-safe; no customer or item in a label. */
@@ -45,6 +47,7 @@ final class SidecarMetrics implements RequestLog {
     private final Refusals refusals = new Refusals(registry);
     private final AccessLog log;
     private volatile BiConsumer<ItemCopy, Tier> accesses = (copy, tier) -> {};
+    private volatile LongSupplier staleReads = () -> 0;
     private final InstantSource clock;
 
     SidecarMetrics(AccessLog log, InstantSource clock) {
@@ -78,6 +81,17 @@ final class SidecarMetrics implements RequestLog {
         Gauge.builder("foreshard.etcd.up", () -> lease.isHeld() ? 1 : 0)
                 .description("1 while this process holds its lease in etcd")
                 .register(registry);
+    }
+
+    void watch(ReadPath path) {
+        staleReads = path::staleReads;
+        FunctionCounter.builder("foreshard.sidecar.stale.reads", path, ReadPath::staleReads)
+                .description("Items that a copy has answered under staleIfError, because their home was unreachable")
+                .register(registry);
+    }
+
+    long staleReads() {
+        return staleReads.getAsLong();
     }
 
     /** Reports whether a home answers, and what waits for it. */

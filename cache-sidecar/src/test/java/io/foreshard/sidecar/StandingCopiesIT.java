@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.Fence;
@@ -12,6 +13,7 @@ import io.foreshard.core.store.ItemSnapshot;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.redis.CachedCopies;
+import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.schemas.codec.CopyHeader;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.items.Key;
@@ -20,9 +22,11 @@ import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Tier;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -299,5 +303,99 @@ class StandingCopiesIT {
         use("later:used", "three");
         assertFalse(stands("report:read", "one"));
         assertFalse(stands("report:written", "two"));
+    }
+
+    /** It runs beside sidecars that lack the option, as during a rolling restart. */
+    private static SidecarProcess startWithStaleIfError(ConfigurationDocument document) throws InterruptedException {
+        List<String> rules = List.of("{keys: *:brief, staleIfError: 5001ms}", "{keys: *:kept*, staleIfError: 1h}");
+        return new SidecarProcess(
+                document.set("sidecar.keyRules", rules).toConfiguration(Map.of()),
+                SidecarWorld.US,
+                InstantSource.system());
+    }
+
+    private static void assertUnavailable(SidecarProcess sidecar, String... command) throws IOException {
+        String reply = call(sidecar, command);
+        assertTrue(reply.startsWith("-UNAVAILABLE"), List.of(command) + ": " + reply);
+    }
+
+    @Test
+    void copies_outlive_a_silent_home_where_a_key_rule_says_so() throws Exception {
+        try {
+            try (SidecarProcess first = startWithStaleIfError(world.document())) {
+                prepareCopies(first);
+                world.postgres.pause();
+                assertServedFromTheFirstSecond(first);
+                CachedCopies.erase(
+                        world.configuration().cache(SidecarWorld.US).orElseThrow(), SidecarWorld.US, "erased");
+                assertOnlyAllowedCopiesAnswer(first);
+                assertUnavailable(us, "GET", "jo:kept");
+            }
+            List<String> noKafka = List.of("127.0.0.1:" + SidecarWorld.freePort());
+            try (SidecarProcess next = startWithStaleIfError(world.document().set("kafka.bootstrapServers", noKafka))) {
+                assertOnlyAllowedCopiesAnswer(next);
+                assertCounted(next);
+            }
+        } finally {
+            world.postgres.resume();
+            for (SidecarProcess sidecar : List.of(eu, us)) {
+                await(
+                        "the home",
+                        SOON,
+                        () -> call(sidecar, "SET", "warm:up", "1").equals("+OK\r\n"));
+            }
+            awaitKeeper();
+        }
+    }
+
+    private static void prepareCopies(SidecarProcess reader) throws Exception {
+        for (String key : List.of("jo:kept", "jo:brief", "jo:other", "jo:kept-written", "erased:kept")) {
+            use(key, "old");
+            await("a read", SOON, () -> call(reader, "GET", key).equals("$3\r\nold\r\n"));
+        }
+        call(eu, "HSET", "jo:kept-hash", "name", "Jo");
+        await("a copy", SOON, () -> call(us, "HLEN", "jo:kept-hash").equals(":1\r\n") && stands("jo:kept-hash", "Jo"));
+        assertEquals("$-1\r\n", call(reader, "GET", "nobody:kept"));
+        call(eu, "SET", "jo:kept-expiring", "old", "EX", "4");
+        call(reader, "GET", "jo:kept-expiring");
+        call(reader, "SET", "warm:up", "1");
+    }
+
+    private static void assertServedFromTheFirstSecond(SidecarProcess sidecar) throws Exception {
+        var write = new FutureTask<>(() -> call(sidecar, "SET", "jo:kept-written", "new"));
+        new Thread(write).start();
+        long until = System.currentTimeMillis() + BEYOND_BOUND_MILLIS;
+        while (System.currentTimeMillis() < until || !write.isDone()) {
+            assertEquals("$3\r\nold\r\n", call(sidecar, "GET", "jo:kept"));
+            Thread.sleep(100);
+        }
+        assertTrue(write.get().startsWith("-UNKNOWN"), write.get());
+    }
+
+    private static void assertOnlyAllowedCopiesAnswer(SidecarProcess sidecar) throws Exception {
+        await("the probe", SOON, () -> sidecar.plane().homes().isDown(SidecarWorld.EU_1));
+        await("the policies", SOON, () -> call(sidecar, "EXISTS", "jo:kept").equals(":1\r\n"));
+        assertUnavailable(sidecar, "SET", "jo:kept", "new");
+        assertUnavailable(sidecar, "WATCH", "jo:kept");
+        assertUnavailable(sidecar, "MGET", "jo:kept", "session-without-colon");
+        for (String key :
+                List.of("jo:brief", "jo:other", "jo:kept-written", "jo:kept-expiring", "erased:kept", "nobody:kept")) {
+            assertUnavailable(sidecar, "GET", key);
+        }
+        assertEquals("*2\r\n$3\r\nold\r\n$3\r\nold\r\n", call(sidecar, "MGET", "jo:kept", "jo:kept"));
+        assertEquals("$2\r\nJo\r\n", call(sidecar, "HGET", "jo:kept-hash", "name"));
+        assertEquals(":-1\r\n", call(sidecar, "TTL", "jo:kept"));
+    }
+
+    private static void assertCounted(SidecarProcess sidecar) throws Exception {
+        assertTrue(call(sidecar, "INFO", "stats").contains("stale_reads:5\r\n"));
+        assertTrue(sidecar.metrics().registry().scrape().contains("foreshard_sidecar_stale_reads_total 5.0"));
+        var ofRegion = world.configuration().cache(SidecarWorld.US).orElseThrow();
+        await(
+                "the counts of both sidecars",
+                SOON,
+                () -> StaleReadCounts.read(ofRegion, SidecarWorld.US, Instant.now())
+                        .filter(counts -> counts.lastHour() >= 10)
+                        .isPresent());
     }
 }

@@ -1,6 +1,7 @@
 package io.foreshard.sidecar.items;
 
 import io.foreshard.core.access.Routing;
+import io.foreshard.core.access.StaleIfError;
 import io.foreshard.sidecar.memory.ByteBudget;
 
 /**
@@ -14,23 +15,31 @@ public final class HomeException extends RuntimeException {
             "this was not done, since it is unknown whether the write before it was";
 
     private final Routing.Reason reason;
-    private final boolean blocksLaterWrites;
-    private final boolean foundNoRoom;
+    private final Detail detail;
 
-    HomeException(Routing.Reason reason, String message) {
-        this(reason, message, reason == Routing.Reason.UNKNOWN, false);
+    /** What callers need to know beyond the reason. */
+    private enum Detail {
+        NONE,
+        SILENCE,
+        IN_DOUBT,
+        BEHIND_UNKNOWN,
+        NO_ROOM
     }
 
-    private HomeException(Routing.Reason reason, String message, boolean blocksLaterWrites, boolean foundNoRoom) {
+    HomeException(Routing.Reason reason, String message) {
+        this(reason, message, Detail.NONE);
+    }
+
+    private HomeException(Routing.Reason reason, String message, Detail detail) {
         super(message, null, false, false);
         this.reason = reason;
-        this.blocksLaterWrites = blocksLaterWrites;
-        this.foundNoRoom = foundNoRoom;
+        this.detail = detail;
     }
 
     /** @param why in words that clients may read; empty for nothing to add */
     public static HomeException of(Key key, Routing.Reason reason, String why) {
-        return new HomeException(reason, message(key, reason, why));
+        boolean isSilence = reason == Routing.Reason.UNREACHABLE && why.isEmpty();
+        return new HomeException(reason, message(key, reason, why), isSilence ? Detail.SILENCE : Detail.NONE);
     }
 
     private static String message(Key key, Routing.Reason reason, String why) {
@@ -48,22 +57,24 @@ public final class HomeException extends RuntimeException {
     /** For a write that must not overtake an earlier one, which may still take effect. */
     public static HomeException behindUnknown(Key key) {
         return new HomeException(
-                Routing.Reason.UNREACHABLE, message(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN), true, false);
+                Routing.Reason.UNREACHABLE,
+                message(key, Routing.Reason.UNREACHABLE, BEHIND_UNKNOWN),
+                Detail.BEHIND_UNKNOWN);
     }
 
     /** Returns whether its write, or one before it, may still take effect. */
     public boolean blocksLaterWrites() {
-        return blocksLaterWrites;
+        return reason == Routing.Reason.UNKNOWN || detail == Detail.BEHIND_UNKNOWN;
     }
 
     /** For a read whose value this process had no memory for. */
     public static HomeException noRoom() {
-        return new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE, false, true);
+        return new HomeException(Routing.Reason.OVERLOADED, "OVERLOADED " + ByteBudget.ADVICE, Detail.NO_ROOM);
     }
 
     /** Returns whether it may succeed as soon as this process holds fewer values. */
     public boolean foundNoRoom() {
-        return foundNoRoom;
+        return detail == Detail.NO_ROOM;
     }
 
     /** For a request that is at fault itself, so that the answer does not blame a home. */
@@ -74,7 +85,9 @@ public final class HomeException extends RuntimeException {
     /** For an item whose store answers, and is the wrong one or has lost the item. */
     static HomeException inDoubt(Key key, String why) {
         return new HomeException(
-                Routing.Reason.UNREACHABLE, "UNAVAILABLE the home of '" + key + "' is in doubt: " + why);
+                Routing.Reason.UNREACHABLE,
+                "UNAVAILABLE the home of '" + key + "' is in doubt: " + why,
+                Detail.IN_DOUBT);
     }
 
     /** For a store that answers, and is being audited or is read-only. The code is TRYAGAIN, because an import repeats a command after it. */
@@ -96,5 +109,18 @@ public final class HomeException extends RuntimeException {
 
     public Routing.Reason reason() {
         return reason;
+    }
+
+    /** Returns what this failure of a read says about the key's home. Only a plain "does not answer" names no other cause. */
+    StaleIfError.Failure asReadFailure() {
+        return switch (reason) {
+            case UNREACHABLE -> detail == Detail.SILENCE ? StaleIfError.Failure.SILENCE : delayOrRefusal();
+            case OVERLOADED -> delayOrRefusal();
+            case MOVING, BROKEN, UNKNOWN -> StaleIfError.Failure.REFUSAL;
+        };
+    }
+
+    private StaleIfError.Failure delayOrRefusal() {
+        return detail == Detail.NONE ? StaleIfError.Failure.DELAY : StaleIfError.Failure.REFUSAL;
     }
 }

@@ -183,6 +183,16 @@ public final class LocalCache {
         return floors.admitsCopy(key.hash(), stamp, asOfMillis);
     }
 
+    /** Returns whether this process remembers a change that has outdated the copy. */
+    boolean supersedes(ItemCopy copy) {
+        return floors.supersedes(copy.key().hash(), copy.stamp(), copy.asOfMillis());
+    }
+
+    /** Drops the copy of an item that may have changed. */
+    void discard(Key key) {
+        dropIf(key, held -> true);
+    }
+
     public void purge(Predicate<Key> forbidden) {
         copies.asMap().keySet().removeIf(forbidden);
     }

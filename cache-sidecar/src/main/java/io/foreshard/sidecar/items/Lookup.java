@@ -2,6 +2,7 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** One key on its way along the {@link ReadPath}: completes with the copy that answered. Its fields belong to one thread at a time. */
 public final class Lookup extends CompletableFuture<Served> {
@@ -28,6 +29,10 @@ public final class Lookup extends CompletableFuture<Served> {
 
     /** Whether it counts as a use of the item in this region. A prefetch and a peek do not. */
     boolean isDemand;
+
+    /** Why the home has not answered, even if a stale copy then has. */
+    @Nullable
+    Throwable homeFailure;
 
     Lookup(Key key, long token, long keepUntilMillis) {
         this.key = key;

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.core.prefetch.StandingRule;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the cache of this process, which also holds prefetched copies;
  *   <li>a shadow that a migration keeps in this region, in place of the caches: its store counts the demand;
  *   <li>the region's Redis;
- *   <li>the item's home, by the shard map.
+ *   <li>the item's home, by the shard map;
+ *   <li>if that is unreachable, an older copy that {@link StaleReads} allows.
  * </ol>
  *
  * A strict read starts at the home. Thread-safe; nothing blocks; results fail with {@link HomeException}.
@@ -42,13 +44,19 @@ public final class ReadPath {
     private final RegionalCache regional;
     private final Shadows shadows;
     private final Homes homes;
+    private final StaleReads stale;
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
     private final ByteBudget fromRegion = new ByteBudget(HeapShare.FROM_REGION.bytes());
     private volatile MissListener listener = new MissListener() {};
 
-    /** The caches, nearest first. */
-    public record Caches(LocalCache local, RegionalCache regional) {}
+    /** The caches, nearest first, and how old their copies may be while a home is unreachable. */
+    public record Caches(LocalCache local, RegionalCache regional, StaleBounds staleBounds) {
+
+        public Caches(LocalCache local, RegionalCache regional) {
+            this(local, regional, StaleBounds.NONE);
+        }
+    }
 
     /** Is notified of clients that wait for a home. Called on any thread; must not block. */
     public interface MissListener {
@@ -80,6 +88,7 @@ public final class ReadPath {
         this.regional = caches.regional();
         this.shadows = shadows;
         this.homes = homes;
+        this.stale = new StaleReads(caches, staleness.clockSkew(), homes, clock);
         this.clock = clock;
     }
 
@@ -213,6 +222,7 @@ public final class ReadPath {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
                 if (copy != null && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
                     local.written(copy.key(), copy.stamp(), clock.millis());
+                    stale.saw(copy);
                     answer(lookup, copy, Tier.SHADOW);
                 } else {
                     askRegion(List.of(lookup));
@@ -337,8 +347,9 @@ public final class ReadPath {
 
     private void join(Lookup lookup, Lookup running) {
         Callbacks.whenDone(running, (served, failure) -> {
-            if (failure != null) {
-                lookup.completeExceptionally(failure);
+            Throwable homeFailure = failure == null ? running.homeFailure : failure;
+            if (homeFailure != null) {
+                fallBack(lookup, homeFailure);
                 return;
             }
             if (running.isPrefetch() && lookup.isDemand && served.tier() == Tier.REMOTE_HOME) {
@@ -356,12 +367,33 @@ public final class ReadPath {
             Lookup lookup = lookups.get(i);
             Callbacks.whenDone(answers.get(i), (copy, failure) -> {
                 if (failure == null) {
+                    stale.saw(copy);
                     answer(lookup, keep(lookup, copy), homes.tierOf(copy.home().partition()));
                 } else {
-                    lookup.completeExceptionally(failure);
+                    fallBack(lookup, failure);
                 }
             });
         }
+    }
+
+    private void fallBack(Lookup lookup, Throwable failure) {
+        lookup.homeFailure = failure;
+        if (lookup.isStrict || lookup.isPrefetch() || !(failure instanceof HomeException given)) {
+            lookup.completeExceptionally(failure);
+            return;
+        }
+        Callbacks.whenDone(stale.after(lookup.key, given), (copy, defect) -> {
+            if (defect == null && copy.isPresent()) {
+                lookup.complete(new Served(copy.get(), Tier.REGIONAL_CACHE, CopyHeader.NONE));
+            } else {
+                lookup.completeExceptionally(defect == null ? failure : defect);
+            }
+        });
+    }
+
+    /** Returns how many reads a copy has answered in place of its unreachable home. */
+    public long staleReads() {
+        return stale.served();
     }
 
     private ItemCopy keep(Lookup lookup, ItemCopy read) {

@@ -3,6 +3,8 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.store.Bytes;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,25 @@ public interface RegionalCache extends AutoCloseable {
      */
     default void confirm(Found found, long keepUntilMillis, Consumer<Found> then) {
         then.accept(found);
+    }
+
+    /**
+     * Reads a copy after all invalidations that this process has made, whatever its time to live. It bears the latest time at which the region knows it to
+     * have been current. The result never fails, and is empty if an invalidation may be missing.
+     */
+    default CompletableFuture<Optional<ItemCopy>> recall(Key key) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Counts a read that a copy has answered in place of its unreachable home, for {@code foreshard status}. */
+    default void countStaleRead() {}
+
+    /** Sends the invalidations and counts that the cache has not got yet. It is to be called regularly. */
+    default void catchUp() {}
+
+    /** Drops the copy of an item that may have changed, whatever its state. */
+    default void discard(Key key) {
+        invalidate(key, new Stamp(Long.MAX_VALUE, 0), true);
     }
 
     /**

@@ -23,6 +23,11 @@ public record Streams(int count) {
 
     /** @param customerId in UTF-8 */
     public int of(byte[] customerId) {
-        return Utils.toPositive(Utils.murmur2(customerId)) % count;
+        return hashOf(customerId) % count;
+    }
+
+    /** Returns the number whose remainder is the customer's stream. */
+    public static int hashOf(byte[] customerId) {
+        return Utils.toPositive(Utils.murmur2(customerId));
     }
 }

@@ -1,5 +1,6 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import java.time.InstantSource;
 import java.util.List;
@@ -26,11 +27,24 @@ public record WritePath(LocalCache local, RegionalCache regional, Homes homes, I
 
     private CompletableFuture<Written> write(Change change, WriteSequence sequence) {
         long token = local.token(change.key());
-        return sequence.write(change.key(), change.mutation()).thenApply(written -> {
-            local.wrote(written.key(), written.stamp(), token, clock.millis());
-            regional.invalidate(written.key(), written.stamp(), false);
+        return sequence.write(change.key(), change.mutation())
+                .exceptionallyCompose(failure -> {
+                    discardIfInDoubt(change.key(), failure);
+                    return CompletableFuture.failedFuture(failure);
+                })
+                .thenApply(written -> {
+                    local.wrote(written.key(), written.stamp(), token, clock.millis());
+                    regional.invalidate(written.key(), written.stamp(), false);
 
-            return written;
-        });
+                    return written;
+                });
+    }
+
+    /** If the home is cut off, no change log will report whether the write was done, and the copy from before it could answer for a long time. */
+    private void discardIfInDoubt(Key key, Throwable failure) {
+        if (failure instanceof HomeException given && given.reason() == Routing.Reason.UNKNOWN) {
+            regional.discard(key);
+            local.discard(key);
+        }
     }
 }

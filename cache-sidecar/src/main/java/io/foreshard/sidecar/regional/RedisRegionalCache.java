@@ -8,6 +8,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -24,6 +25,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Uses the region's Redis as a cache. Each event loop reads over its own connection, and fills, invalidations and purges wait in bounded queues. Redis is
- * skipped while it does not answer. A lost invalidation only wastes memory, because the local cache's floors and watermarks check what Redis returns like any
- * other copy. Thread-safe; no method blocks the caller.
+ * skipped while it does not answer. The local cache's floors and watermarks check what Redis returns like any other copy. Only {@link #recall} relies on
+ * the invalidations, so those that Redis has missed are repeated. Thread-safe; only closing blocks the caller.
  */
 public final class RedisRegionalCache implements RegionalCache {
 
@@ -57,6 +60,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private static final String KEYS_PER_PAGE = "1000";
     private static final long PURGE_AGAIN_MILLIS = 500;
+    private static final long CLOSE_MILLIS = 1000;
 
     /** Uses that bring no copy are noted at most this often per second, so that a flood of writes does not hold up the fills. */
     private static final int MINOR_USES_PER_SECOND = 1000;
@@ -76,6 +80,8 @@ public final class RedisRegionalCache implements RegionalCache {
     private final Lane<Purge> purges;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final Allowance minorUses = new Allowance(MINOR_USES_PER_SECOND);
+    private final MissedInvalidations missed;
+    private final AtomicLong uncountedStaleReads = new AtomicLong();
     private volatile @Nullable StandingIndex standing;
 
     sealed interface Change {
@@ -84,6 +90,9 @@ public final class RedisRegionalCache implements RegionalCache {
         record Invalidation(Key key, Stamp stamp, boolean closing) implements Change {}
 
         record Usage(Use use) implements Change {}
+
+        /** Completes with whether Redis has taken all earlier invalidations. */
+        record Barrier(CompletableFuture<Boolean> passed) implements Change {}
     }
 
     private record Purge(List<String> globs, Predicate<Key> forbidden) {}
@@ -110,6 +119,7 @@ public final class RedisRegionalCache implements RegionalCache {
         this.reads = loops.all().stream()
                 .map(loop -> new RegionalReads(loop, redis, entries, availability, metrics))
                 .toList();
+        this.missed = new MissedInvalidations(clock);
         this.changes = new Lane<>("regional-change", 1, MAX_CHANGES, CHANGES_PER_BATCH, this::changeAll);
         this.purges = new Lane<>("regional-purge", 1, MAX_PURGES, 1, all -> all.forEach(this::purge));
         reads.forEach(own -> own.loop().execute(() -> {
@@ -178,6 +188,34 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
+    public CompletableFuture<Optional<ItemCopy>> recall(Key key) {
+        StandingIndex index = standing;
+        RegionalReads any = reads.get(Math.floorMod(key.hashCode(), reads.size()));
+        return barrier()
+                .thenCompose(passed -> passed && index != null
+                        ? any.recall(key, index.recalling(key))
+                        : CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    @Override
+    public void countStaleRead() {
+        uncountedStaleReads.incrementAndGet();
+    }
+
+    private CompletableFuture<Boolean> barrier() {
+        CompletableFuture<Boolean> passed = new CompletableFuture<>();
+        return change(new Change.Barrier(passed)) ? passed : CompletableFuture.completedFuture(false);
+    }
+
+    /** Each batch sends what is left over, so an idle process needs one. */
+    @Override
+    public void catchUp() {
+        if (!missed.isEmpty() || uncountedStaleReads.get() > 0) {
+            var unused = barrier();
+        }
+    }
+
+    @Override
     public void fill(ItemCopy copy, Bytes token) {
         if (token.length() != Entries.TOKEN) {
             return;
@@ -192,7 +230,10 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void invalidate(Key key, Stamp stamp, boolean closing) {
-        boolean unused = change(new Change.Invalidation(key, stamp, closing));
+        var invalidation = new Change.Invalidation(key, stamp, closing);
+        if (!change(invalidation)) {
+            missed.add(invalidation);
+        }
     }
 
     /** Queues a change, and returns whether it was accepted. */
@@ -208,24 +249,56 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     private void changeAll(List<Change> all) {
-        List<byte[]> invalidated = new ArrayList<>();
-        List<byte[]> stamps = new ArrayList<>(List.of(MARKER_MILLIS));
-        List<Change.Filling> fillings = new ArrayList<>();
-        for (Change change : all) {
-            if (change instanceof Change.Invalidation one) {
-                invalidated.add(RegionalRedis.name(one.key()));
-                stamps.add(Entries.stamp(one.stamp()));
-                stamps.add(new byte[] {(byte) (one.closing() ? '1' : '0')});
-            } else if (change instanceof Change.Filling one) {
-                waitingBytes.addAndGet(-one.copy().size());
-                fillings.add(one);
-            }
+        List<Change.Invalidation> invalidations = only(Change.Invalidation.class, all);
+        if (!invalidations.isEmpty() && !invalidateAll(invalidations)) {
+            invalidations.forEach(missed::add);
         }
-        if (!invalidated.isEmpty()) {
-            List<byte[]> unused = call(RegionalScript.INVALIDATE.command(invalidated, stamps));
-        }
+        boolean isComplete = missed.repeat(this::invalidateAll, this::recordLoss);
+        reportStaleReads();
+        only(Change.Barrier.class, all).forEach(barrier -> barrier.passed().complete(isComplete));
+        List<Change.Filling> fillings = only(Change.Filling.class, all);
+        fillings.forEach(one -> waitingBytes.addAndGet(-one.copy().size()));
         inCommands(fillings).forEach(this::fillAll);
         noteUses(all);
+    }
+
+    private static <T extends Change> List<T> only(Class<T> kind, List<Change> all) {
+        return all.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private boolean invalidateAll(List<Change.Invalidation> all) {
+        List<byte[]> keys = new ArrayList<>();
+        List<byte[]> stamps = new ArrayList<>(List.of(MARKER_MILLIS));
+        for (Change.Invalidation one : all) {
+            keys.add(RegionalRedis.name(one.key()));
+            stamps.add(Entries.stamp(one.stamp()));
+            stamps.add(new byte[] {(byte) (one.closing() ? '1' : '0')});
+        }
+        return !call(RegionalScript.INVALIDATE.command(keys, stamps)).isEmpty();
+    }
+
+    private boolean recordLoss(long untilMillis) {
+        StandingIndex index = standing;
+        return index == null || note(index.missing(untilMillis));
+    }
+
+    private void reportStaleReads() {
+        long count = uncountedStaleReads.getAndSet(0);
+        if (count > 0) {
+            boolean unused = note(RedisConnection.words(
+                    StaleReadCounts.adding(count, clock.millis()).toArray(String[]::new)));
+        }
+    }
+
+    /** Returns whether Redis has taken the command. A failure does not count against it, since a full Redis still answers reads. */
+    private boolean note(List<byte[]> command) {
+        try {
+            return availability.isUp() && !redis.call(command).isEmpty();
+        } catch (IOException e) {
+            metrics.dropped.increment();
+            LOG.debug("the region's Redis has not taken a note: {}", e.getMessage());
+            return false;
+        }
     }
 
     /** A failure does not count against the cache, which works without the index. The keeper meets the same cause, and reports it. */
@@ -368,6 +441,10 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void close() {
+        // The next sidecar must not find copies whose changes have arrived here.
+        boolean unused = barrier()
+                .completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
         reads.forEach(own -> own.loop().execute(own::close));
         changes.close();
         purges.close();

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.regional;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.resp.Reply;
@@ -11,6 +12,8 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +95,19 @@ final class RegionalReads {
                 loop.execute(this::send); // after everything that this turn of the loop has read
             }
         }
+    }
+
+    /** Runs a script that answers the key's value. Any thread may call it. It tries twice, because its caller has no other source left. */
+    CompletableFuture<Optional<ItemCopy>> recall(Key key, List<byte[]> command) {
+        return CompletableFuture.completedFuture(command)
+                .thenComposeAsync(words -> connection().send(words), loop)
+                .exceptionallyComposeAsync(failure -> connection().send(command), loop)
+                .thenApply(reply ->
+                        Optional.ofNullable(entries.decode(key, reply.get(0)).copy()))
+                .exceptionally(failure -> {
+                    metrics.failures.increment();
+                    return Optional.empty();
+                });
     }
 
     private static int place(Key key) {

@@ -105,6 +105,19 @@ public final class StandingIndex {
                         wants(copy.key()) ? keepUntilMillis : 0));
     }
 
+    /** Returns the command for {@link RegionalCache#recall}, which answers the key's value. */
+    List<byte[]> recalling(Key key) {
+        return command(
+                "recall",
+                List.of(key),
+                List.of(Streams.hashOf(key.item().customerId().getBytes(UTF_8))));
+    }
+
+    /** Returns the command which records that invalidations were lost until then. A copy is recalled only if it is known to have been current later. */
+    List<byte[]> missing(long untilMillis) {
+        return command("miss", List.of(), List.of(untilMillis));
+    }
+
     /** Returns how far the change logs have been applied to this Redis. */
     public KeeperProgress progress() throws IOException {
         List<byte[]> reply = redis.call(RedisConnection.words("HGETALL", CachedCopies.PROGRESS));

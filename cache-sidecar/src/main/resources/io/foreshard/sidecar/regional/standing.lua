@@ -82,6 +82,16 @@ local function trim()
   for i = 1, 5 do redis.call('PEXPIRE', KEYS[i], lifetime) end
 end
 
+-- Returns the latest time at which a copy is known to have been current, by the keeper's progress in its change log.
+local function current_at(head, log, stream, streams)
+  local known = redis.call('HMGET', PROGRESS, 'streams', 'since/' .. stream, 'since/' .. log, 'until/' .. log)
+  local since = math.max(tonumber(known[2]) or math.huge, tonumber(known[3]) or math.huge)
+  if known[1] == streams and known[4] and head.as_of >= since then
+    return math.max(head.as_of, math.min(now, tonumber(known[4])))
+  end
+  return head.as_of
+end
+
 local operations = {}
 
 function operations.use()
@@ -99,11 +109,7 @@ function operations.confirm()
   local key, head = items[1], head_of(items[1])
   local stamp, log, stream, streams, kept_until = argument(), argument(), argument(), argument(), tonumber(argument())
   if head and head.stamp == stamp then
-    local known = redis.call('HMGET', PROGRESS, 'streams', 'since/' .. stream, 'since/' .. log, 'until/' .. log)
-    local since = math.max(tonumber(known[2]) or math.huge, tonumber(known[3]) or math.huge)
-    if known[1] == streams and known[4] and head.as_of >= since then
-      head.as_of = math.max(head.as_of, math.min(now, tonumber(known[4])))
-    end
+    head.as_of = current_at(head, log, stream, streams)
     local revives = head.kept_until <= now and kept_until > 0 and redis.call('ZSCORE', FAR, key)
     set_times(key, head.as_of, revives and kept_until or head.kept_until)
     if revives then
@@ -113,6 +119,25 @@ function operations.confirm()
     end
   end
   return redis.call('GET', key) or ''
+end
+
+-- The number of streams is the keeper's, because a sidecar that has started without Kafka cannot know it.
+function operations.recall()
+  local head, customer_hash = head_of(items[1]), tonumber(argument())
+  if not head then return '' end
+  local copy = redis.call('GET', items[1])
+  local home = struct.unpack('>i2c0', copy, 84)
+  local streams, missed_until = unpack(redis.call('HMGET', PROGRESS, 'streams', 'missed'))
+  local stream = customer_hash % (tonumber(streams) or 1)
+  local as_of = current_at(head, home .. '/' .. stream, stream, streams)
+  if as_of < (tonumber(missed_until) or 0) then return '' end
+  return string.sub(copy, 1, 50) .. string.format('%016x', as_of) .. string.sub(copy, 67)
+end
+
+function operations.miss()
+  local before = tonumber(redis.call('HGET', PROGRESS, 'missed')) or 0
+  redis.call('HSET', PROGRESS, 'missed', string.format('%d', math.max(before, tonumber(argument()))))
+  return redis.call('PEXPIRE', PROGRESS, lifetime)
 end
 
 function operations.follow()

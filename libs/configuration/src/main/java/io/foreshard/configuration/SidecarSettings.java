@@ -26,10 +26,11 @@ public record SidecarSettings(
         Mode defaultMode,
 
         @Setting(
+                key = "keyRules",
                 value = "",
                 text =
-                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and the words bounded, local or hash may follow a pattern")
-        List<KeyRule> keyRules,
+                        "Patterns that say which part of a key is the customer, such as sess:{customer}; the first match counts, and the words bounded, local or hash may follow a pattern; staleIfError lets older copies answer while their home is unreachable")
+        List<KeyRuleEntry> keyRuleEntries,
 
         @Setting(
                 value = "",
@@ -179,7 +180,16 @@ public record SidecarSettings(
 
     public SidecarSettings {
         users = Map.copyOf(users);
-        keyRules = List.copyOf(keyRules);
+        keyRuleEntries = List.copyOf(keyRuleEntries);
+    }
+
+    /** The rules on which all sidecars must agree. */
+    public List<KeyRule> keyRules() {
+        return KeyRuleEntry.rulesOf(keyRuleEntries);
+    }
+
+    public StaleBounds staleBounds() {
+        return StaleBounds.of(keyRuleEntries);
     }
 
     /** The consistency of a user's reads. */

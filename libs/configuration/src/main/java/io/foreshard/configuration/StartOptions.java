@@ -77,7 +77,10 @@ public record StartOptions(Map<String, String> texts) {
     }
 
     public static StartOptions ofExecutor(ForeshardConfiguration configuration) {
-        return select(OF_EXECUTOR, configuration);
+        Map<String, String> texts = SettingRecords.texts(configuration);
+        // An executor has no use for staleIfError.
+        texts.put("sidecar.keyRules", configuration.sidecar().keyRules().toString());
+        return select(OF_EXECUTOR, texts);
     }
 
     public static StartOptions ofSidecar(ForeshardConfiguration configuration) {
@@ -85,7 +88,10 @@ public record StartOptions(Map<String, String> texts) {
     }
 
     private static StartOptions select(Pattern used, ForeshardConfiguration configuration) {
-        Map<String, String> texts = SettingRecords.texts(configuration);
+        return select(used, SettingRecords.texts(configuration));
+    }
+
+    private static StartOptions select(Pattern used, Map<String, String> texts) {
         texts.keySet().removeIf(used.asMatchPredicate().negate());
         texts.replaceAll((path, text) -> text.length() <= MAX_TEXT_LENGTH
                 ? text

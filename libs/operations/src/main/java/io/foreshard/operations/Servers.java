@@ -18,6 +18,7 @@ import io.foreshard.partitions.ConfiguredPartitions;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.redis.CacheCheck;
+import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.Topic;
@@ -27,12 +28,14 @@ import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.workflows.recovery.OnDemandGuard;
 import io.foreshard.workflows.recovery.OnDemandGuard.Tolerance;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -254,6 +257,10 @@ public final class Servers implements AutoCloseable {
     /** Asks the cache of a region whether it works, and returns what was found. */
     public String askCache(CacheConfiguration cache) {
         return CacheCheck.ask(cache, from, PATIENT);
+    }
+
+    public Optional<StaleReadCounts> staleReads(CacheConfiguration cache, Instant now) {
+        return StaleReadCounts.read(cache, from, now);
     }
 
     public void scan(Topic topic, Consumer<TopicReading> work) {

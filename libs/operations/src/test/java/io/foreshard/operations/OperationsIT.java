@@ -35,6 +35,7 @@ import io.foreshard.operations.status.JobHealth;
 import io.foreshard.operations.status.Overview;
 import io.foreshard.operations.status.RecentFlows;
 import io.foreshard.operations.status.Status;
+import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.LedgerEntry;
 import io.foreshard.schemas.LedgerKind;
@@ -73,6 +74,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
 
 /**
  * Tests the read model on real servers without executors and jobs: what it says when they are missing, and how it reads long topics. The store of us-1 does
@@ -90,6 +93,7 @@ class OperationsIT {
 
     private final Resources resources = new Resources();
     private ForeshardConfiguration configuration;
+    private RedisServer cache;
     private Servers servers;
     private Operations operations;
     private KafkaProducer<byte[], byte[]> producer;
@@ -100,12 +104,16 @@ class OperationsIT {
         EtcdServer etcd = resources.add(EtcdServer.start(folder.resolve("etcd")));
         RedisServer eu = resources.add(RedisServer.start(folder.resolve("eu"), RedisOptions.relaxedStore()));
         RedisServer us = resources.add(RedisServer.start(folder.resolve("us"), RedisOptions.relaxedStore()));
+        cache = resources.add(RedisServer.start(folder.resolve("cache"), RedisOptions.cache(8L << 20)));
         configuration = Samples.document()
                 .set("kafka.topicPrefix", SharedKafka.newPrefix())
                 .set("kafka.bootstrapServers", List.of(SharedKafka.get().bootstrapServers()))
                 .set("etcd.endpoints", List.of(URI.create(etcd.endpoint()).getAuthority()))
                 .set("partitions.eu-1.port", eu.port())
                 .set("partitions.eu-1.password", new Secret(eu.password()))
+                .set("caches.eu.host", "127.0.0.1")
+                .set("caches.eu.port", cache.port())
+                .set("sidecar.keyRules", List.of("{keys: *:profile, staleIfError: 1h}"))
                 .set("partitions.us-1.port", us.port())
                 .toConfiguration(Map.of());
         us.stop();
@@ -248,7 +256,12 @@ class OperationsIT {
                 .all()
                 .get();
 
+        countStaleReads(500, Duration.ofHours(2));
+        countStaleReads(40, Duration.ofMinutes(30));
+        countStaleReads(2, Duration.ZERO);
+
         Status status = operations.status();
+        assertStaleReadsAreShown(status);
         assertEquals(
                 "Something has failed: partition us-1, executors, analyzer, planner.",
                 status.summary(),
@@ -398,5 +411,23 @@ class OperationsIT {
         operations.release(item, new Author("bea", ""));
         new ControlKeys(servers.etcd()).endDrain(Samples.US);
         assertEquals(List.of(), Controls.read(servers, Instant.now()).all());
+    }
+
+    private static void assertStaleReadsAreShown(Status status) {
+        Status.Part part = status.parts().stream()
+                .filter(one -> one.name().equals("stale reads in eu"))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(Health.WARNING, part.health());
+        assertTrue(part.text().startsWith("42 in the last hour"), part.text());
+        assertEquals(42, OperationsJson.tree(part).path("staleReads").asLong());
+    }
+
+    private void countStaleReads(long reads, Duration ago) {
+        List<String> command =
+                StaleReadCounts.adding(reads, Instant.now().minus(ago).toEpochMilli());
+        try (Jedis client = new Jedis("127.0.0.1", cache.port(), 30_000)) {
+            client.sendCommand(Protocol.Command.EVAL, command.stream().skip(1).toArray(String[]::new));
+        }
     }
 }

@@ -19,6 +19,7 @@ public final class Reachability {
     private final PartitionId partition;
     private final AtomicBoolean down = new AtomicBoolean();
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private volatile boolean suspected;
     private volatile @Nullable Thread exempt;
 
     public Reachability(PartitionId partition) {
@@ -29,7 +30,17 @@ public final class Reachability {
         return down.get();
     }
 
+    /** Whether the latest ping has failed, which is so some seconds before the partition counts as down. */
+    public boolean isSuspected() {
+        return suspected || isDown();
+    }
+
+    void markSuspected() {
+        suspected = true;
+    }
+
     public void markUp() {
+        suspected = false;
         down.set(false);
     }
 

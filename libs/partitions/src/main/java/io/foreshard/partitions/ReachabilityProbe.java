@@ -107,12 +107,13 @@ public final class ReachabilityProbe {
         answeredNanos = ticker.nanos();
         if (reachability.isDown()) {
             LOG.info("partition '{}' answers again", partition);
-            reachability.markUp();
         }
+        reachability.markUp();
     }
 
     private synchronized void noteFailure(StoreException failure) {
         failures++;
+        reachability.markSuspected();
         boolean isSilent = ticker.nanos() - answeredNanos >= MIN_SILENCE.toNanos();
         if (failures >= MIN_FAILURES && isSilent && !reachability.isDown()) {
             LOG.warn("requests for partition '{}' fail until it answers again: {}", partition, failure.getMessage());

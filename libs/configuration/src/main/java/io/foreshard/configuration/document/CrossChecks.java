@@ -50,6 +50,7 @@ final class CrossChecks {
         checkPorts();
         checkServerTls();
         ConsoleChecks.check(values, violations);
+        new StaleBoundChecks(values, violations).check();
         checkAccessLogs();
         checkAnalyzer();
         checkPrefix();

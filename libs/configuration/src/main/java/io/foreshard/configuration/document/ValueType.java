@@ -3,11 +3,11 @@ package io.foreshard.configuration.document;
 import io.foreshard.configuration.DurationText;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.GroupedTable;
+import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.LogField;
 import io.foreshard.configuration.Secret;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
-import io.foreshard.core.keys.KeyRule;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -79,12 +79,13 @@ public record ValueType(String name, String expected, boolean list, Function<Str
                     "a list of tables such as orders, customers(id) or {table: order_lines, through: orders}",
                     true,
                     GroupedTable::parse),
-            KeyRule.class,
+            KeyRuleEntry.class,
             new ValueType(
                     "list of key rules",
-                    "a list of patterns with {customer} once, such as \"sess:{customer}\" or \"user:{customer}:* bounded\"",
+                    "a list of patterns with {customer} once, such as \"sess:{customer}\" or \"user:{customer}:* bounded\","
+                            + " or of mappings such as {rule: \"user:{customer}:* bounded\", staleIfError: 10m} and {keys: \"*:profile\", staleIfError: 1h}",
                     true,
-                    KeyRule::parse),
+                    KeyRuleEntry::parse),
             Region.class,
             new ValueType("list of regions", "a list of region names", true, Region::new),
             String.class,

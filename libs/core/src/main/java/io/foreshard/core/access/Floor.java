@@ -26,7 +26,11 @@ record Floor(
 
     boolean admitsCopy(Stamp copied, long readAtMillis) {
         boolean allIsKnown = readAtMillis >= forgottenUntilMillis;
-        return !copied.isBelow(stamp) && allIsKnown && (readAtMillis >= atMillis || !closesTo(copied));
+        return allIsKnown && !supersedes(copied, readAtMillis);
+    }
+
+    boolean supersedes(Stamp copied, long readAtMillis) {
+        return copied.isBelow(stamp) || (readAtMillis < atMillis && closesTo(copied));
     }
 
     private boolean closesTo(Stamp other) {

@@ -84,6 +84,12 @@ public final class Floors {
         return floor == null ? readAtMillis >= bucket.forgottenUntilMillis() : floor.admitsCopy(stamp, readAtMillis);
     }
 
+    /** Whether a copy is known to be outdated. Unlike {@link #admitsCopy}, this does not count what was forgotten against it. */
+    public boolean supersedes(long item, Stamp stamp, long asOfMillis) {
+        Floor floor = buckets.get(place(item)).find(item);
+        return floor != null && floor.supersedes(stamp, asOfMillis - clockSkewMillis);
+    }
+
     private void change(long item, Stamp stamp, long nowMillis, boolean closed, long token) {
         int place = place(item);
         while (true) {

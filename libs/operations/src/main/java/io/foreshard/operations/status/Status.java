@@ -42,6 +42,7 @@ public record Status(
      * @param lagSeconds how far a job is behind the clock; absent for other parts, and if it is not known
      * @param accessLog the figures of an access log; absent for other parts, and if they are not known
      * @param mode {@code act} or {@code advise}, as the running planner reports it; absent for other parts, and if it is not known
+     * @param staleReads how many reads of a region were answered under {@code staleIfError} in the last hour; absent for other parts, and if it is not known
      */
     public record Part(
             Kind kind,
@@ -50,7 +51,19 @@ public record Status(
             String text,
             @Nullable Long lagSeconds,
             @Nullable AccessLog accessLog,
-            @Nullable String mode) {
+            @Nullable String mode,
+            @Nullable Long staleReads) {
+
+        public Part(
+                Kind kind,
+                String name,
+                Health health,
+                String text,
+                @Nullable Long lagSeconds,
+                @Nullable AccessLog accessLog,
+                @Nullable String mode) {
+            this(kind, name, health, text, lagSeconds, accessLog, mode, null);
+        }
 
         public Part(
                 Kind kind,

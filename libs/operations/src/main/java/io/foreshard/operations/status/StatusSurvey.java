@@ -22,6 +22,7 @@ import io.foreshard.operations.moves.LiveMove;
 import io.foreshard.operations.moves.LiveMoves;
 import io.foreshard.operations.status.Status.Kind;
 import io.foreshard.operations.status.Status.Part;
+import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.schemas.DeadLetter;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Duration;
@@ -50,6 +51,9 @@ public record StatusSurvey(
 
     /** A dead letter causes a warning for this long. */
     private static final Duration DEAD_LETTER_PERIOD = Duration.ofHours(1);
+
+    /** A stale read causes a warning for this long. */
+    private static final Duration STALE_READ_PERIOD = Duration.ofMinutes(1);
 
     /** An erasure that began longer ago has most likely been interrupted. */
     private static final Duration MAX_ERASURE_TIME = Duration.ofMinutes(5);
@@ -107,6 +111,10 @@ public record StatusSurvey(
         }
         for (CacheConfiguration cache : configuration.caches().values()) {
             answers.add(askServer(Kind.CACHE, "cache of " + cache.region(), () -> servers.askCache(cache)));
+            if (configuration.sidecar().staleBounds().isOn()) {
+                String name = "stale reads in " + cache.region();
+                answers.add(ask(Kind.CACHE, name, () -> staleReads(name, cache)));
+            }
         }
         answers.add(ask(Kind.EXECUTORS, "executors", this::executors));
         if (!configuration.sidecars().isEmpty()) {
@@ -146,6 +154,20 @@ public record StatusSurvey(
     /** A part that cannot be asked may well be working. If another server is in the way, that has a row of its own. */
     static Part unknown(Kind kind, String name, String why) {
         return new Part(kind, name, Health.UNKNOWN, "not known: " + why);
+    }
+
+    private Part staleReads(String name, CacheConfiguration cache) {
+        Instant now = Instant.now();
+        Optional<StaleReadCounts> counts = servers.staleReads(cache, now);
+        boolean isRecent = counts.filter(
+                        reads -> reads.latest().plus(STALE_READ_PERIOD).isAfter(now))
+                .isPresent();
+        String text = counts.map(reads ->
+                        Words.number(reads.lastHour()) + " in the last hour while a home was unreachable, the latest "
+                                + Words.time(reads.latest(), now))
+                .orElse("none in the last hour");
+        long count = counts.map(StaleReadCounts::lastHour).orElse(0L);
+        return new Part(Kind.CACHE, name, isRecent ? Health.WARNING : Health.OK, text, null, null, null, count);
     }
 
     private Part executors() {

@@ -1,0 +1,153 @@
+package io.foreshard.sidecar.regional;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.foreshard.configuration.document.SettingRecords;
+import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.Region;
+import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.Watermark;
+import io.foreshard.core.prefetch.StandingRule;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.servers.Await;
+import io.foreshard.servers.RedisOptions;
+import io.foreshard.servers.RedisServer;
+import io.foreshard.servers.TemporaryFolder;
+import io.foreshard.sidecar.Configured;
+import io.foreshard.sidecar.items.ItemCopy;
+import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.RegionalCache.Found;
+import io.foreshard.sidecar.items.Streams;
+import io.foreshard.sidecar.items.Watermarks;
+import io.foreshard.sidecar.transport.EventLoops;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a sidecar can prove about a copy from the region's Redis alone, while no keeper runs. */
+class RecallIT {
+
+    private static final PartitionId HOME = new PartitionId("eu-1");
+    private static final Duration SOON = Duration.ofMinutes(1);
+
+    private final TemporaryFolder folder = TemporaryFolder.create("recall-it");
+    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(1);
+    private final EventLoops loops = new EventLoops(1);
+    private final RedisServer server = RedisServer.start(folder.resolve("redis"), RedisOptions.cache(8L << 20));
+    private final RedisRegionalCache one = cache();
+    private final RedisRegionalCache other = cache();
+    private final StandingIndex index = keepStanding(one);
+    private final long readAt = System.currentTimeMillis() - 60_000;
+
+    RecallIT() {
+        keepStanding(other);
+    }
+
+    private RedisRegionalCache cache() {
+        var settings = Configured.with(Map.of("caches.eu-west.host", "127.0.0.1", "caches.eu-west.port", server.port()))
+                .cache(new Region("eu-west"))
+                .orElseThrow();
+        return new RedisRegionalCache(
+                settings, Watermarks.none(), new SimpleMeterRegistry(), loops, timer, InstantSource.system());
+    }
+
+    private static StandingIndex keepStanding(RedisRegionalCache cache) {
+        return cache.keepStanding(SettingRecords.defaults(StandingRule.class), item -> true);
+    }
+
+    @AfterEach
+    void stop() {
+        one.close();
+        other.close();
+        loops.close();
+        server.close();
+        timer.shutdownNow();
+        folder.close();
+    }
+
+    private static Key cartOf(String customer) {
+        return Key.of(new ItemId(customer, "cart"));
+    }
+
+    private Found read(Key key) {
+        CompletableFuture<Found> found = new CompletableFuture<>();
+        one.read(key, found::complete);
+        return found.join();
+    }
+
+    private Key fill(String customer) {
+        Key key = cartOf(customer);
+        var value = new ItemValue.StringValue(Bytes.utf8("old"));
+        ItemCopy copy = new ItemCopy(key, value, new Home(HOME, 1), 1, ItemCopy.NEVER, readAt, Watermark.NONE)
+                .keptUntil(readAt + 3_600_000);
+        Await.atMost(SOON).until("a copy", () -> {
+            one.fill(copy, read(key).token());
+            return other.recall(key).join().isPresent();
+        });
+        return key;
+    }
+
+    private void whileRedisIsSilent(Runnable changes) {
+        server.pause();
+        Await.atMost(SOON).until("the outage", () -> !read(cartOf("probe")).isKnown() && !one.isUp());
+        changes.run();
+        server.resume();
+        Await.atMost(SOON).until("its end", one::isUp);
+    }
+
+    @Test
+    void a_copy_is_as_young_as_the_last_keeper_has_proven_with_any_number_of_streams() throws Exception {
+        Key key = fill("anna");
+        int stream = new Streams(7).of("anna");
+        KeeperProgress progress = index.progress();
+        progress.spreadOver(7);
+        progress.followFrom(stream, readAt);
+        progress.followFrom(HOME, stream, readAt);
+        progress.advance(HOME, stream, readAt + 30_000);
+        assertTrue(index.follow(List.of(), progress));
+        assertEquals(readAt + 30_000, other.recall(key).join().orElseThrow().asOfMillis());
+
+        progress.followFrom(stream, readAt + 1);
+        assertTrue(index.follow(List.of(), progress));
+        assertEquals(readAt, other.recall(key).join().orElseThrow().asOfMillis());
+    }
+
+    @Test
+    void a_change_that_redis_has_missed_is_repeated_before_any_copy_is_recalled() {
+        Key changed = fill("anna");
+        Key same = fill("ben");
+        whileRedisIsSilent(() -> one.invalidate(changed, new Stamp(1, 2), false));
+
+        Await.atMost(SOON).until("the other copy", () -> one.recall(same).join().isPresent());
+        assertEquals(Optional.empty(), other.recall(changed).join());
+    }
+
+    @Test
+    void after_more_missed_changes_than_are_kept_no_earlier_copy_is_recalled() {
+        Key changed = fill("anna");
+        whileRedisIsSilent(() -> {
+            for (int i = 0; i < MissedInvalidations.MAX_KEPT; i++) {
+                one.invalidate(cartOf("other" + i), new Stamp(1, 2), false);
+            }
+            one.invalidate(changed, new Stamp(1, 2), false);
+        });
+
+        Await.atMost(SOON).until("the record of the loss", () -> {
+            one.catchUp();
+            return index.progress().get("missed").isPresent();
+        });
+        assertEquals(Optional.empty(), other.recall(changed).join());
+    }
+}

@@ -1,0 +1,105 @@
+package io.foreshard.configuration;
+
+import io.foreshard.core.Glob;
+import io.foreshard.core.keys.ClientKey;
+import io.foreshard.core.keys.KeyRule;
+import io.foreshard.core.keys.KeyRules;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An element of {@code sidecar.keyRules}. Only its {@link KeyRule} decides about the identity of keys and is recorded in etcd, so sidecars may differ in
+ * everything else. Immutable.
+ */
+public sealed interface KeyRuleEntry extends Serializable {
+
+    /** A key rule without options, such as {@code sess:{customer}}. */
+    record Plain(KeyRule rule) implements KeyRuleEntry {
+
+        @Override
+        public String toString() {
+            return rule.toString();
+        }
+    }
+
+    /** An entry that lets copies answer while their home is unreachable. */
+    sealed interface WithBound extends KeyRuleEntry {
+
+        Duration staleIfError();
+
+        boolean covers(ClientKey key, KeyRules rules);
+    }
+
+    /** Covers the keys whose first matching rule is this one. */
+    record ForRule(KeyRule rule, Duration staleIfError) implements WithBound {
+
+        @Override
+        public boolean covers(ClientKey key, KeyRules rules) {
+            return rules.ruleOf(key.name().array()).equals(Optional.of(rule));
+        }
+
+        @Override
+        public String toString() {
+            return "{rule: " + rule + ", staleIfError: " + DurationText.format(staleIfError) + "}";
+        }
+    }
+
+    /** Covers the keys that match a {@link Glob}, and leaves their customer as it is. */
+    record ForKeys(String glob, Duration staleIfError) implements WithBound {
+
+        public ForKeys {
+            glob = new Glob(glob).pattern();
+        }
+
+        @Override
+        public boolean covers(ClientKey key, KeyRules rules) {
+            return new Glob(glob).matches(key.name().utf8());
+        }
+
+        @Override
+        public String toString() {
+            return "{keys: " + glob + ", staleIfError: " + DurationText.format(staleIfError) + "}";
+        }
+    }
+
+    /**
+     * Reads a key rule or a mapping, also as the file's parser writes that.
+     *
+     * @throws IllegalArgumentException if the text is neither
+     */
+    static KeyRuleEntry parse(String text) {
+        String subject = "(?<kind>rule|keys)[=:] ?(?<quote>[\"']?)(?<pattern>(?:(?!, ).)+?)\\k<quote>";
+        String bound = "staleIfError[=:] ?(?<bound>[^,]*)";
+        for (String fields : List.of(subject + ", ?" + bound, bound + ", ?" + subject)) {
+            Matcher form = Pattern.compile("\\{" + fields + "}").matcher(text.strip());
+            if (form.matches()) {
+                Duration staleIfError = DurationText.parse(form.group("bound"));
+                return form.group("kind").equals("rule")
+                        ? new ForRule(KeyRule.parse(form.group("pattern")), staleIfError)
+                        : new ForKeys(form.group("pattern"), staleIfError);
+            }
+        }
+        // Such a mapping would pass for a pattern, and so change the identity of the rules.
+        if (text.matches("\\{(rule|keys)=.*}")) {
+            throw new IllegalArgumentException("'" + text + "' lacks staleIfError");
+        }
+        return new Plain(KeyRule.parse(text));
+    }
+
+    /** Returns the rules that name customers, in their order. */
+    static List<KeyRule> rulesOf(List<KeyRuleEntry> entries) {
+        return entries.stream()
+                .<KeyRule>mapMulti((entry, rules) -> {
+                    if (entry instanceof Plain plain) {
+                        rules.accept(plain.rule());
+                    } else if (entry instanceof ForRule withBound) {
+                        rules.accept(withBound.rule());
+                    }
+                })
+                .toList();
+    }
+}
