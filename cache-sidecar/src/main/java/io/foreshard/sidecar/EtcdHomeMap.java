@@ -1,5 +1,7 @@
 package io.foreshard.sidecar;
 
+import static java.util.Objects.requireNonNull;
+
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.Home;
@@ -7,43 +9,64 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
+import io.foreshard.core.access.HomeClaim;
 import io.foreshard.sidecar.items.HomeMap;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Finds homes in the shard map in etcd. While etcd does not answer, it uses the last known map or the default rule. That is safe, because a store that is not
- * the home refuses, and names the home if it knows it. For the same reason, the first request for a customer does not wait for a distant etcd: it asks the
- * home by the rule while the map is read. Thread-safe.
+ * Finds homes in the shard map in etcd, and in the owner records of the region's stores. For a customer that is not loaded, both are asked together and the
+ * first answer counts, so local data needs nothing outside the region. If neither answers, an operation goes by the default rule. That is safe, because a store
+ * that is not the home refuses, and names the home if it knows it. Thread-safe.
  */
 final class EtcdHomeMap implements HomeMap {
 
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdHomeMap.class);
+
     /** A request waits this long for etcd, because it needs the rest of its time for the home. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** Together with the wait for etcd, this stays below the three seconds that data sources give a sidecar. */
+    private static final Duration PATIENCE_WITH_STORES = Duration.ofMillis(1_800);
 
     /** After this time without contact, requests do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
     private final ShardMapReader reader;
-
+    private final Map<PartitionId, StoreClaims> stores;
+    private final Set<PartitionId> nearby;
     private final Set<PartitionId> askedAtOnce;
 
     /** @param controlPlane the regions of etcd */
-    EtcdHomeMap(ShardMapReader reader, Topology topology, Region here, Collection<Region> controlPlane) {
+    EtcdHomeMap(
+            ShardMapReader reader,
+            Map<PartitionId, StoreClaims> stores,
+            Topology topology,
+            Region here,
+            Collection<Region> controlPlane) {
         this.reader = reader;
+        this.stores = Map.copyOf(stores);
         double map = controlPlane.stream()
                 .mapToDouble(region -> topology.roundTripMillis(here, region))
                 .min()
                 .orElse(0);
-        this.askedAtOnce = topology.partitions().entrySet().stream()
-                .filter(partition -> isWorthGuessing(map, topology.roundTripMillis(here, partition.getValue())))
+        this.nearby = partitionsIn(topology, here::equals);
+        this.askedAtOnce =
+                partitionsIn(topology, region -> isWorthGuessing(map, topology.roundTripMillis(here, region)));
+    }
+
+    private static Set<PartitionId> partitionsIn(Topology topology, Predicate<Region> regions) {
+        return topology.partitions().entrySet().stream()
+                .filter(partition -> regions.test(partition.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -55,20 +78,101 @@ final class EtcdHomeMap implements HomeMap {
 
     @Override
     public CompletableFuture<Home> locate(ItemId item) {
-        CompletableFuture<Home> asked = orGuess(item, () -> reader.locate(item));
-        if (asked.isDone()) {
-            return asked;
+        Optional<Home> loaded = loaded(item);
+        if (loaded.isPresent()) {
+            return unlessArrived(item, loaded.get(), StoreClaims.MAX_AGE);
         }
-        return reader.guess(item)
-                .map(Located::home)
-                .filter(home -> askedAtOnce.contains(home.partition()))
-                .map(CompletableFuture::completedFuture)
-                .orElse(asked);
+        CompletableFuture<Optional<Home>> mapped = readMap(item, 0);
+        Home guess = guess(item);
+        if (isOnlyCandidate(guess.partition())) {
+            return CompletableFuture.completedFuture(guess);
+        }
+        CompletableFuture<Optional<Home>> claimed = claimed(nearby, item, StoreClaims.MAX_AGE)
+                .thenApply(home -> home.or(() -> Optional.of(guess).filter(this::isAskedAtOnce)));
+        return FirstAnswer.of(List.of(FirstAnswer.within(PATIENCE, mapped), claimed))
+                .thenApply(home -> home.orElseGet(() -> guess(item)));
+    }
+
+    /** If the rule names the region's only store, the operation itself asks that store, and the map is loaded before the next one. */
+    private boolean isOnlyCandidate(PartitionId byRule) {
+        return nearby.equals(Set.of(byRule))
+                && store(byRule).isCredible()
+                && reader.staleness().isZero();
+    }
+
+    private boolean isAskedAtOnce(Home guess) {
+        return askedAtOnce.contains(guess.partition());
     }
 
     @Override
     public CompletableFuture<Home> refresh(ItemId item, long minEpoch) {
-        return orGuess(item, () -> reader.refresh(item, minEpoch));
+        Duration maxAge = minEpoch > 0 ? Duration.ZERO : StoreClaims.MAX_AGE;
+        return loaded(item)
+                .filter(home -> home.epoch() >= minEpoch)
+                .map(home -> unlessArrived(item, home, maxAge))
+                .orElseGet(() -> mappedOrNearby(item, readMap(item, minEpoch), maxAge)
+                        .thenApply(home -> home.orElseGet(() -> guess(item))));
+    }
+
+    @Override
+    public CompletableFuture<Home> confirmed(ItemId item, long minEpoch) {
+        Duration maxAge = minEpoch > 0 ? Duration.ZERO : StoreClaims.RECENT;
+        Optional<Home> loaded = loaded(item).filter(home -> home.epoch() >= minEpoch);
+        if (loaded.isPresent()) {
+            return unlessArrived(item, loaded.get(), maxAge);
+        }
+        CompletableFuture<Optional<Home>> mapped = readMap(item, minEpoch);
+        CompletableFuture<Optional<Home>> near = mappedOrNearby(item, mapped, maxAge);
+        return FirstAnswer.orElse(
+                        FirstAnswer.within(PATIENCE, near),
+                        () -> FirstAnswer.of(List.of(
+                                FirstAnswer.within(PATIENCE_WITH_STORES, FirstAnswer.of(List.of(mapped, near))),
+                                claimedAnywhere(item, maxAge))))
+                .thenApply(home -> home.or(() -> loaded(item)).orElseThrow(() -> HomeMap.notConfirmed(item)));
+    }
+
+    /** For a customer that is loaded, the stores are asked only if etcd does not answer. */
+    private CompletableFuture<Optional<Home>> mappedOrNearby(
+            ItemId item, CompletableFuture<Optional<Home>> mapped, Duration maxAge) {
+        CompletableFuture<Optional<Home>> inTime = FirstAnswer.within(PATIENCE, mapped);
+        return loaded(item).isPresent() && reader.staleness().isZero()
+                ? FirstAnswer.orElse(inTime, () -> claimed(nearby, item, maxAge))
+                : FirstAnswer.of(List.of(inTime, claimed(nearby, item, maxAge)));
+    }
+
+    /** A store that is served without an audit can only confirm what the rule says, and only if no other store claims the item. */
+    private CompletableFuture<Optional<Home>> claimedAnywhere(ItemId item, Duration maxAge) {
+        StoreClaims byRule = stores.get(guess(item).partition());
+        CompletableFuture<Optional<Home>> unaudited =
+                byRule == null || byRule.isCredible() || loaded(item).isPresent()
+                        ? FirstAnswer.none()
+                        : homeOf(FirstAnswer.within(PATIENCE_WITH_STORES, byRule.unaudited(item, maxAge)));
+        return FirstAnswer.orElse(claimed(stores.keySet(), item, maxAge), () -> unaudited);
+    }
+
+    /** The watch may have been cut off just before it would have reported a move into this region. */
+    private CompletableFuture<Home> unlessArrived(ItemId item, Home loaded, Duration maxAge) {
+        StoreClaims store = stores.get(loaded.partition());
+        boolean isInDoubt = (store != null && store.isDown())
+                || (!nearby.contains(loaded.partition()) && !reader.staleness().isZero());
+        return isInDoubt
+                ? claim(nearby, item, maxAge)
+                        .thenApply(
+                                claim -> claim.map(own -> own.orLater(loaded)).orElse(loaded))
+                : CompletableFuture.completedFuture(loaded);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Home>> ownedHere(ItemId item, Duration maxAge) {
+        return claimed(nearby, item, maxAge);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Home>> settledHere(ItemId item) {
+        return FirstAnswer.within(
+                PATIENCE_WITH_STORES,
+                FirstAnswer.of(
+                        nearby.stream().map(id -> store(id).settled(item)).toList()));
     }
 
     @Override
@@ -76,22 +180,44 @@ final class EtcdHomeMap implements HomeMap {
         return reader.awaitHome(item, minEpoch);
     }
 
-    private CompletableFuture<Home> orGuess(ItemId item, Supplier<CompletableFuture<Located>> ask) {
-        if (reader.staleness().compareTo(SILENCE) > 0) {
-            Optional<Located> guess = reader.guess(item);
-            if (guess.isPresent()) {
-                return CompletableFuture.completedFuture(guess.get().home());
-            }
+    private CompletableFuture<Optional<Home>> claimed(Set<PartitionId> asked, ItemId item, Duration maxAge) {
+        return homeOf(claim(asked, item, maxAge));
+    }
+
+    private CompletableFuture<Optional<HomeClaim>> claim(Set<PartitionId> asked, ItemId item, Duration maxAge) {
+        return FirstAnswer.within(
+                PATIENCE_WITH_STORES,
+                FirstAnswer.of(asked.stream()
+                        .map(id -> store(id).credible(item, maxAge))
+                        .toList()));
+    }
+
+    private static CompletableFuture<Optional<Home>> homeOf(CompletableFuture<Optional<HomeClaim>> claim) {
+        return claim.thenApply(found -> found.map(HomeClaim::home));
+    }
+
+    private CompletableFuture<Optional<Home>> readMap(ItemId item, long minEpoch) {
+        if (reader.silence().compareTo(SILENCE) > 0) {
+            return FirstAnswer.none();
         }
-        CompletableFuture<Located> asked = ask.get();
-        if (asked.isDone() && !asked.isCompletedExceptionally()) {
-            return asked.thenApply(Located::home);
-        }
-        return asked.copy()
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionallyCompose(failure -> reader.guess(item)
-                        .map(CompletableFuture::completedFuture)
-                        .orElse(asked))
-                .thenApply(Located::home);
+        return reader.refresh(item, minEpoch)
+                .thenApply(located -> Optional.of(located.home()))
+                .exceptionally(failure -> {
+                    LOG.debug("the shard map cannot be read", failure);
+                    return Optional.empty();
+                });
+    }
+
+    private Optional<Home> loaded(ItemId item) {
+        return reader.peek(item).map(Located::home);
+    }
+
+    /** A sidecar does not start without a rule. */
+    private Home guess(ItemId item) {
+        return reader.guess(item).orElseThrow().home();
+    }
+
+    private StoreClaims store(PartitionId id) {
+        return requireNonNull(stores.get(id));
     }
 }

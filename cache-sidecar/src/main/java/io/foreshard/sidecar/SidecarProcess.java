@@ -180,7 +180,7 @@ final class SidecarProcess implements Service {
                 stores.keySet(),
                 new Streams(configuration.kafka().settings(Topic.ITEM_CHANGES).partitions()));
         compareClocks(watermarks);
-        HomeMap homes = new EtcdHomeMap(map, topology, region, configuration.controlPlaneRegions());
+        HomeMap homes = partitions.homeMap(map);
         RegionPolicies policies = new RegionPolicies(region, configuration.controlGroup(), registeredPolicies());
         loops = resources.add(new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors())));
         RegionalCache regional = regional(watermarks);

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -50,6 +51,7 @@ final class SidecarStores implements HomeCommands.Partitions {
 
     private final Map<PartitionId, Path> authorities = new HashMap<>();
     private final Region region;
+    private final Resources resources;
     private final ForeshardConfiguration configuration;
     private final CustomerLookUps lookUps;
     private final CustomerSpellings spellings;
@@ -62,6 +64,7 @@ final class SidecarStores implements HomeCommands.Partitions {
             Supervisor supervisor) {
         this.configuration = configuration;
         this.region = region;
+        this.resources = resources;
         configuration.partitions().forEach((id, partition) -> {
             StoreGuard guard = resources.add(
                     StoreGuard.of(configuration, partition, region, PartitionOptions.Timeouts.DEFAULT, etcd));
@@ -103,7 +106,11 @@ final class SidecarStores implements HomeCommands.Partitions {
 
     /** Returns the look-up of homes for this region. */
     HomeMap homeMap(ShardMapReader reader) {
-        return new EtcdHomeMap(reader, configuration.toTopology(), region, configuration.controlPlaneRegions());
+        LongSupplier ruleEpoch = () -> reader.rule().orElseThrow().epoch();
+        Map<PartitionId, StoreClaims> claims = new HashMap<>();
+        guards.forEach((id, guard) -> claims.put(
+                id, resources.add(new StoreClaims(guard, configuration.tables().keySet(), ruleEpoch))));
+        return new EtcdHomeMap(reader, claims, configuration.toTopology(), region, configuration.controlPlaneRegions());
     }
 
     Reachability reachability(PartitionId partition) {
@@ -127,7 +134,7 @@ final class SidecarStores implements HomeCommands.Partitions {
     @Override
     public boolean isExamined(PartitionId partition) {
         return Optional.ofNullable(guards.get(partition))
-                .filter(StoreGuard::hasExamined)
+                .filter(StoreGuard::canJudge)
                 .isPresent();
     }
 

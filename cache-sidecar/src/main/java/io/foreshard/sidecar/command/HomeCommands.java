@@ -129,7 +129,7 @@ public final class HomeCommands {
     }
 
     private CompletableFuture<Home> homeOf(ItemId spelled, long minEpoch) {
-        return map.refresh(spelled, minEpoch).thenCompose(home -> tableHomes.allowedHome(spelled, home));
+        return map.confirmed(spelled, minEpoch).thenCompose(home -> tableHomes.allowedHome(spelled, home));
     }
 
     /** As {@link #locate} or {@link #signUp}, for a request that a proxy is about to forward. Its first attempt is logged, without a latency. */
@@ -152,7 +152,7 @@ public final class HomeCommands {
         return tableHomes.signUp(spelled).exceptionallyCompose(failure -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             return cause instanceof HomeException waiting && waiting.reason() == Routing.Reason.MOVING
-                    ? map.refresh(spelled, 0)
+                    ? map.confirmed(spelled, 0)
                     : CompletableFuture.failedFuture(failure);
         });
     }

@@ -2,6 +2,9 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.Routing;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Which home owns an item, as far as this process knows. Thread-safe; nothing blocks. */
@@ -12,6 +15,28 @@ public interface HomeMap {
 
     /** Read anew, unless a home of at least this epoch is known. */
     CompletableFuture<Home> refresh(ItemId item, long minEpoch);
+
+    /** As {@link #refresh}, for an answer that leaves this process. It fails with {@link #notConfirmed} instead of guessing. */
+    default CompletableFuture<Home> confirmed(ItemId item, long minEpoch) {
+        return refresh(item, minEpoch);
+    }
+
+    /** Returns the home if a store of this region has claimed the item within this time. The future never fails. */
+    default CompletableFuture<Optional<Home>> ownedHere(ItemId item, Duration maxAge) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Returns the home of a table group's customer who exists in this region, and whom no sign-up is about to move. The future never fails. */
+    default CompletableFuture<Optional<Home>> settledHere(ItemId item) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    static HomeException notConfirmed(ItemId item) {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE,
+                "TRYAGAIN the home of '" + Key.of(item)
+                        + "' is not known: etcd does not answer, and no verified partition in reach owns it");
+    }
 
     /**
      * Completes as soon as a home of at least this epoch becomes known, perhaps never; nothing is read for it. A caller that stops waiting

@@ -13,12 +13,14 @@ import io.foreshard.partitions.redis.RedisFailures;
 import io.foreshard.runtime.Callbacks;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on its way to a home: where it goes, and how often and how long it has tried. Belongs to one thread at a time.
+ * One operation on its way to a home: where it goes, and how often and how long it has tried. Belongs to one thread at a time, but any thread may
+ * end it or hand it over.
  *
  * @param <R> its result
  */
@@ -31,6 +33,10 @@ abstract class HomeRequest<R> {
     private long askedNanos;
     private long answeredNanos;
     private int attempts;
+    private boolean hasLeftRegion;
+    private volatile boolean isAbroad;
+    private boolean isHandedOver;
+    private boolean isGivenUp;
 
     /** Why the latest attempt was not served, if load was not the cause. */
     private @Nullable String obstacle;
@@ -39,6 +45,11 @@ abstract class HomeRequest<R> {
     static final class Read extends HomeRequest<ItemCopy> {
         Read(Key key) {
             super(key);
+        }
+
+        @Override
+        Optional<HomeRequest<ItemCopy>> repetition() {
+            return Optional.of(new Read(key()));
         }
     }
 
@@ -53,7 +64,7 @@ abstract class HomeRequest<R> {
 
         private final List<Step> steps;
         private final boolean prompt;
-        private int done;
+        private volatile int done;
 
         /** An attempt had no answer: it may have been done, whatever a later one returns. */
         boolean unanswered;
@@ -76,6 +87,14 @@ abstract class HomeRequest<R> {
             });
         }
 
+        /** The operation ids move with the item, so a write that the former home has done is not done again. */
+        @Override
+        Optional<HomeRequest<List<Step>>> repetition() {
+            Write again = new Write(key(), remaining(), prompt);
+            again.unanswered = true;
+            return again.steps.isEmpty() ? Optional.empty() : Optional.of(again);
+        }
+
         boolean isPrompt() {
             return prompt;
         }
@@ -92,8 +111,10 @@ abstract class HomeRequest<R> {
 
         /** The first of those that remain was accepted. */
         void accepted(WriteOutcome.Accepted accepted) {
-            Step step = steps.get(done++);
+            int index = done;
+            Step step = steps.get(index);
             step.written().complete(Written.of(key(), step.mutation(), home(), accepted));
+            done = index + 1;
             if (done == steps.size()) {
                 result().complete(steps);
             }
@@ -143,6 +164,57 @@ abstract class HomeRequest<R> {
 
     CompletableFuture<R> result() {
         return result;
+    }
+
+    /** Returns a new request for what remains of this one. */
+    abstract Optional<HomeRequest<R>> repetition();
+
+    /** Returns whether this is the first time. */
+    boolean leaveRegion() {
+        boolean isFirst = !hasLeftRegion;
+        hasLeftRegion = true;
+        isAbroad = true;
+        return isFirst;
+    }
+
+    synchronized void enterRegion() {
+        isAbroad = false;
+    }
+
+    boolean isAbroad() {
+        return isAbroad;
+    }
+
+    /** Returns a request that takes the place of this one, whose thread may be blocked in a call. It is empty if this one has ended or come back. */
+    synchronized Optional<HomeRequest<R>> handOver() {
+        Optional<HomeRequest<R>> next = isGivenUp || !isAbroad || result.isDone() ? Optional.empty() : repetition();
+        next.ifPresent(successor -> {
+            isHandedOver = true;
+            successor.startedNanos = startedNanos;
+            Callbacks.whenDone(successor.result, (value, failure) -> {
+                if (failure == null) {
+                    result.complete(value);
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            });
+        });
+        return next;
+    }
+
+    synchronized boolean isHandedOver() {
+        return isHandedOver;
+    }
+
+    /** After a handover, only the successor knows whether the operation has failed. */
+    void fail(HomeException failure) {
+        synchronized (this) {
+            if (isHandedOver) {
+                return;
+            }
+            isGivenUp = true;
+        }
+        result.completeExceptionally(failure);
     }
 
     void goTo(Home next) {

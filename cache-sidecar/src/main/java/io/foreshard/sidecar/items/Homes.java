@@ -48,6 +48,7 @@ public final class Homes implements AutoCloseable {
 
     private final Map<PartitionId, ? extends PartitionStore> stores;
     private final HomeMap map;
+    private final MissedMoves missedMoves;
     private volatile BiConsumer<Key, Home> redirects = (key, home) -> {};
     private final ByteBudget loaded = new ByteBudget(HeapShare.FROM_HOMES.bytes());
     private final Map<PartitionId, HomeConnection> connections = new HashMap<>();
@@ -114,6 +115,7 @@ public final class Homes implements AutoCloseable {
             InstantSource clock) {
         this.stores = stores;
         this.map = map;
+        this.missedMoves = new MissedMoves(map, this::dispatch);
         this.settings = settings;
         this.routing = settings.routing();
         this.watermarks = watermarks;
@@ -135,7 +137,7 @@ public final class Homes implements AutoCloseable {
             results.add(read.result());
             CompletableFuture<Home> located = map.locate(key.item());
             if (located.isDone() && !located.isCompletedExceptionally()) {
-                read.goTo(located.join());
+                address(read, located.join());
                 groups.computeIfAbsent(read.home().partition(), id -> new ArrayList<>())
                         .add(read);
             } else {
@@ -174,6 +176,10 @@ public final class Homes implements AutoCloseable {
         return connection(partition).map(to -> to.reachability().isDown()).orElse(false);
     }
 
+    HomeMap map() {
+        return map;
+    }
+
     Reachability reachability(PartitionId partition) {
         return connection(partition).orElseThrow().reachability();
     }
@@ -198,8 +204,17 @@ public final class Homes implements AutoCloseable {
         });
     }
 
-    private void dispatch(HomeRequest<?> request, Home home) {
+    private void address(HomeRequest<?> request, Home home) {
         request.goTo(home);
+        if (settings.nearby().contains(home.partition())) {
+            request.enterRegion();
+        } else {
+            missedMoves.watch(request);
+        }
+    }
+
+    private void dispatch(HomeRequest<?> request, Home home) {
+        address(request, home);
         Optional<HomeConnection> to = connection(home.partition());
         if (to.isEmpty()) {
             noSuchPartition(request);
@@ -291,7 +306,7 @@ public final class Homes implements AutoCloseable {
         } else if (request instanceof HomeRequest.Read && reason == Routing.Reason.UNKNOWN) {
             reported = Routing.Reason.UNREACHABLE;
         }
-        request.result().completeExceptionally(request.failure(reported, why));
+        request.fail(request.failure(reported, why));
     }
 
     /** Returns the budget for values that have been read, until their batch ends. */
@@ -305,7 +320,7 @@ public final class Homes implements AutoCloseable {
 
     /** Whether there is time left for it; it is answered if not. One that was given up during its call is never sent again. */
     boolean isInTime(HomeRequest<?> request) {
-        if (request.result().isDone()) {
+        if (request.result().isDone() || request.isHandedOver()) {
             return false;
         }
         boolean inTime = request.elapsedMillis() < routing.deadline().toMillis();
@@ -359,7 +374,7 @@ public final class Homes implements AutoCloseable {
         if (request instanceof HomeRequest.Write write && write.unanswered) {
             giveUp(request, Routing.Reason.UNKNOWN, why);
         } else {
-            request.result().completeExceptionally(HomeException.inDoubt(request.key(), why));
+            request.fail(HomeException.inDoubt(request.key(), why));
         }
     }
 
@@ -421,7 +436,7 @@ public final class Homes implements AutoCloseable {
     /** The first home may have been a guess while the map was read. A store that fails cannot name the right one, so the map has to. */
     private void unlessElsewhere(HomeRequest<?> request, int attempt, Runnable atThisHome) {
         if (attempt > 1) {
-            atThisHome.run();
+            missedMoves.unlessHere(request, atThisHome);
             return;
         }
         Callbacks.whenDone(map.refresh(request.key().item(), 0), (home, failure) -> {

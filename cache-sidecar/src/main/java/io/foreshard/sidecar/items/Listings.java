@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.items;
 
+import static java.util.Objects.requireNonNull;
+
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
@@ -11,15 +13,18 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
 import io.foreshard.sidecar.resp.Reply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -57,6 +62,12 @@ public final class Listings implements AutoCloseable {
     private final Set<String> tableGroups;
     private final ExecutorService threads = DaemonThreads.boundedPool("listing", THREADS, QUEUED);
 
+    /** The other threads may all be waiting for a silent partition. */
+    private final ExecutorService nearbyThreads = DaemonThreads.boundedPool("listing-nearby", THREADS, QUEUED);
+
+    /** No customer has this item, so its owner is the customer's home. */
+    private final String unwrittenItem = UUID.randomUUID().toString();
+
     /** @param tableGroups whose rows are items too, but no keys */
     public Listings(Map<PartitionId, ? extends PartitionStore> stores, Homes homes, Set<String> tableGroups) {
         this.stores = stores;
@@ -64,8 +75,52 @@ public final class Listings implements AutoCloseable {
         this.tableGroups = Set.copyOf(tableGroups);
     }
 
-    /** The wanted items of some customers. */
+    /** The wanted items of some customers. If a partition fails or is silent, customers of this region are listed by their homes alone. */
     public CompletableFuture<Set<ItemId>> itemsOf(Set<String> customers, Predicate<ItemId> wanted) {
+        CompletableFuture<Set<ItemId>> everywhere = listEverywhere(customers, wanted);
+        CompletableFuture<Set<ItemId>> answer = everywhere
+                .handle((items, failure) -> failure == null)
+                .completeOnTimeout(false, MissedMoves.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(isListed -> isListed
+                        ? everywhere
+                        : listNearby(customers, wanted).exceptionallyCompose(failure -> {
+                            LOG.debug("the customer cannot be listed within this region", failure);
+                            return everywhere;
+                        }));
+        Callbacks.onSuccess(everywhere, answer::complete);
+        return answer;
+    }
+
+    private CompletableFuture<Set<ItemId>> listNearby(Set<String> customers, Predicate<ItemId> wanted) {
+        CompletableFuture<Set<ItemId>> all = CompletableFuture.completedFuture(new TreeSet<>());
+        for (String customer : customers) {
+            all = all.thenCompose(found -> homes.map()
+                    .ownedHere(new ItemId(customer, unwrittenItem), Duration.ZERO)
+                    .thenApply(home ->
+                            home.orElseThrow(() -> HomeException.refused("the customer's home is not in this region")))
+                    .thenComposeAsync(
+                            home -> addKnown(requireNonNull(stores.get(home.partition())), customer, wanted, found),
+                            nearbyThreads));
+        }
+        return all;
+    }
+
+    /** A customer's home has a record of every item that the customer has ever had. Those that it does not hold are looked up at their own homes. */
+    private CompletableFuture<Set<ItemId>> addKnown(
+            PartitionStore home, String customer, Predicate<ItemId> wanted, Set<ItemId> found) {
+        list(home, customer).stream()
+                .filter(listed -> !COPIES.contains(listed.role()))
+                .map(Listed::item)
+                .filter(wanted)
+                .forEach(found::add);
+        List<Key> others = allPages(after -> home.listKnown(customer, after, PAGE), item -> item).stream()
+                .filter(item -> wanted.test(item) && !found.contains(item))
+                .map(Key::of)
+                .toList();
+        return addHolding(others, 0, value -> true, found);
+    }
+
+    private CompletableFuture<Set<ItemId>> listEverywhere(Set<String> customers, Predicate<ItemId> wanted) {
         return askAll(
                 store -> customers.stream()
                         .flatMap(customer -> list(store, customer).stream())
@@ -166,15 +221,19 @@ public final class Listings implements AutoCloseable {
     }
 
     private static List<Listed> list(PartitionStore store, String customerId) {
-        List<Listed> items = new ArrayList<>();
+        return allPages(after -> store.list(customerId, after, PAGE), Listed::item);
+    }
+
+    private static <T> List<T> allPages(Function<Optional<String>, List<T>> pageAfter, Function<T, ItemId> itemOf) {
+        List<T> items = new ArrayList<>();
         Optional<String> after = Optional.empty();
         while (items.size() <= MAX_ITEMS) {
-            List<Listed> page = store.list(customerId, after, PAGE);
+            List<T> page = pageAfter.apply(after);
             items.addAll(page);
             if (page.size() < PAGE) {
                 return items;
             }
-            after = Optional.of(page.get(PAGE - 1).item().itemId());
+            after = Optional.of(itemOf.apply(page.get(PAGE - 1)).itemId());
         }
         throw tooMany("a customer with more than " + MAX_ITEMS + " items cannot be listed");
     }
@@ -210,5 +269,6 @@ public final class Listings implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        nearbyThreads.shutdownNow();
     }
 }

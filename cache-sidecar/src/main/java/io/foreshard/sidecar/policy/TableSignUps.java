@@ -19,6 +19,7 @@ import io.foreshard.sidecar.items.Key;
 import io.foreshard.workflows.homes.SignUps;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -61,8 +62,20 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
         this.moves = moves;
     }
 
+    /** A customer who exists in this region needs no agreement, so the region's stores are asked while etcd is. */
     @Override
     public CompletableFuture<Home> signUp(ItemId item) {
+        CompletableFuture<Optional<Home>> settled =
+                moves.map().settledHere(item).thenApply(found -> found.filter(home -> !isForbidden(item, home)));
+        CompletableFuture<Home> answer = agreedHome(item)
+                .exceptionallyCompose(
+                        failure -> settled.thenCompose(found -> found.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> CompletableFuture.failedFuture(failure))));
+        Callbacks.onSuccess(settled, found -> found.ifPresent(answer::complete));
+        return answer;
+    }
+
+    private CompletableFuture<Home> agreedHome(ItemId item) {
         CompletableFuture<Home> home = new CompletableFuture<>();
         CompletableFuture<Home> earlier = underWay.putIfAbsent(item, home);
         if (earlier == null) {
@@ -82,11 +95,16 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
     /** If the sign-up fails, the forbidden home is the answer. That is safe, since its fence refuses a customer without rows. */
     @Override
     public CompletableFuture<Home> allowedHome(ItemId item, Home named) {
-        boolean isForbidden = allowed.topology().isTableGroup(item)
+        return isForbidden(item, named)
+                ? signUp(item).exceptionally(failure -> named)
+                : CompletableFuture.completedFuture(named);
+    }
+
+    private boolean isForbidden(ItemId item, Home named) {
+        return allowed.topology().isTableGroup(item)
                 && policies.of(item)
                         .filter(policy -> !allowed.allows(policy, named.partition()))
                         .isPresent();
-        return isForbidden ? signUp(item).exceptionally(failure -> named) : CompletableFuture.completedFuture(named);
     }
 
     private void begin(ItemId item, CompletableFuture<Home> home) {
@@ -121,7 +139,7 @@ public final class TableSignUps implements HomeCommands.TableHomes, AutoCloseabl
             return HomeException.refused(String.valueOf(failure.getMessage()));
         }
         if (failure instanceof TimeoutException) {
-            return HomeException.of(key, Routing.Reason.MOVING, "the sign-up waits for an executor");
+            return HomeException.of(key, Routing.Reason.MOVING, "the sign-up waits for an executor or for etcd");
         }
         failures.warn("a customer could not sign up: {}", failure.getMessage());
         return failure instanceof StoreException e && !e.code().isRetryable()

@@ -6,6 +6,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Region;
+import io.foreshard.core.access.HomeClaim;
 import io.foreshard.core.recovery.RunningAudit;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.Trust;
@@ -252,6 +253,21 @@ public final class StoreGuard implements AutoCloseable {
     /** Returns whether the store has been compared with etcd since this process started. Until then, the lack of an objection means nothing. */
     public boolean hasExamined() {
         return trust != null;
+    }
+
+    /** Returns whether the lack of an objection is a consent. While etcd does not answer, a stamp of the present incarnation is enough for that. */
+    public boolean canJudge() {
+        return hasExamined() || (etcdFailures > 0 && credibleServer().isPresent());
+    }
+
+    /** Returns the store's server while its owner records count without the shard map. Does not block. */
+    public Optional<String> credibleServer() {
+        if (gate.closed().isPresent()) {
+            return Optional.empty();
+        }
+        return gate.admitted()
+                .filter(proof -> HomeClaim.isCredible(proof, Optional.ofNullable(trust)))
+                .map(StoreProof::server);
     }
 
     /** Returns why an application should not use the server that it has reached under this partition's address. Does not block. */
