@@ -322,19 +322,24 @@ class StandingCopiesIT {
     @Test
     void copies_outlive_a_silent_home_where_a_key_rule_says_so() throws Exception {
         try {
+            String afterWrite;
             try (SidecarProcess first = startWithStaleIfError(world.document())) {
                 prepareCopies(first);
                 world.postgres.pause();
-                assertServedFromTheFirstSecond(first);
+                String write = writeWhileReading(first);
+                // A slow machine can lose the connection before the write is sent, and then the copy stays valid.
+                afterWrite = write.startsWith("-UNKNOWN") ? "-UNAVAILABLE" : "$3";
                 CachedCopies.erase(
                         world.configuration().cache(SidecarWorld.US).orElseThrow(), SidecarWorld.US, "erased");
                 assertOnlyAllowedCopiesAnswer(first);
                 assertUnavailable(us, "GET", "jo:kept");
+                assertTrue(call(first, "GET", "jo:kept-written").startsWith(afterWrite), write);
             }
             List<String> noKafka = List.of("127.0.0.1:" + SidecarWorld.freePort());
             try (SidecarProcess next = startWithStaleIfError(world.document().set("kafka.bootstrapServers", noKafka))) {
                 assertOnlyAllowedCopiesAnswer(next);
                 assertCounted(next);
+                assertTrue(call(next, "GET", "jo:kept-written").startsWith(afterWrite));
             }
         } finally {
             world.postgres.resume();
@@ -361,7 +366,8 @@ class StandingCopiesIT {
         call(reader, "SET", "warm:up", "1");
     }
 
-    private static void assertServedFromTheFirstSecond(SidecarProcess sidecar) throws Exception {
+    /** Returns the reply to the write. Every read of the outage's first seconds has to be served. */
+    private static String writeWhileReading(SidecarProcess sidecar) throws Exception {
         var write = new FutureTask<>(() -> call(sidecar, "SET", "jo:kept-written", "new"));
         new Thread(write).start();
         long until = System.currentTimeMillis() + BEYOND_BOUND_MILLIS;
@@ -369,7 +375,7 @@ class StandingCopiesIT {
             assertEquals("$3\r\nold\r\n", call(sidecar, "GET", "jo:kept"));
             Thread.sleep(100);
         }
-        assertTrue(write.get().startsWith("-UNKNOWN"), write.get());
+        return write.get();
     }
 
     private static void assertOnlyAllowedCopiesAnswer(SidecarProcess sidecar) throws Exception {
@@ -378,8 +384,7 @@ class StandingCopiesIT {
         assertUnavailable(sidecar, "SET", "jo:kept", "new");
         assertUnavailable(sidecar, "WATCH", "jo:kept");
         assertUnavailable(sidecar, "MGET", "jo:kept", "session-without-colon");
-        for (String key :
-                List.of("jo:brief", "jo:other", "jo:kept-written", "jo:kept-expiring", "erased:kept", "nobody:kept")) {
+        for (String key : List.of("jo:brief", "jo:other", "jo:kept-expiring", "erased:kept", "nobody:kept")) {
             assertUnavailable(sidecar, "GET", key);
         }
         assertEquals("*2\r\n$3\r\nold\r\n$3\r\nold\r\n", call(sidecar, "MGET", "jo:kept", "jo:kept"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
@@ -16,7 +17,9 @@ import io.foreshard.core.access.Staleness;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.simulation.ModelPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -230,12 +234,32 @@ class ReadPathTest {
         }
 
         @Override
-        public void invalidate(Key key, Stamp stamp, boolean closing) {}
+        public void invalidate(Key key, Stamp stamp, boolean closing) {
+            filled.remove(key);
+        }
 
         @Override
         public void purge(List<String> globs, Predicate<Key> forbidden) {}
 
         @Override
         public void close() {}
+    }
+
+    @Test
+    void a_write_with_an_unknown_outcome_drops_the_copy_from_both_caches() throws Exception {
+        assertEquals(Tier.REMOTE_HOME, read());
+        Routing noRetry = new Routing(Duration.ZERO, Duration.ofMinutes(5), Duration.ofHours(1), Duration.ofHours(1));
+        var unanswered = new Homes.Settings(Set.of(), noRetry, 1, 1, 100, (to, writes) -> {
+            throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
+        });
+        try (Homes silent = new Homes(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
+            WritePath writes = new WritePath(local, regional, silent, clock);
+            var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
+            assertThrows(
+                    CompletionException.class,
+                    writes.write(List.of(change), writes.newSequence()).get(0)::join);
+        }
+        assertNull(local.get(KEY));
+        assertEquals(List.of(), List.copyOf(regional.filled));
     }
 }
