@@ -92,6 +92,44 @@ enum Bug {
     AUDIT_IGNORES_NOTED_SETBACK,
     /** A process takes any change of the proof for the completed audit of another process. */
     SUPERSEDED_AUDIT_ACCEPTS_STORE,
+    /** A look-up takes the store in which an item is frozen for its home. */
+    FROZEN_ITEM_CLAIMED,
+    /** A look-up takes a prepared copy for the home. */
+    PREPARED_COPY_CLAIMED,
+    /** A look-up takes a shadow for the home. */
+    SHADOW_CLAIMED,
+    /** A look-up takes a former home for the present one. */
+    RELEASED_ITEM_CLAIMED,
+    /** A look-up takes a store that has no record of an item for its home. */
+    UNASSIGNED_ITEM_CLAIMED,
+    /** A customer is listed by a store that only owns one of its items. */
+    LISTED_WITHOUT_CUSTOMERS_HOME,
+    /** A look-up believes a store whose stamp is of another incarnation. */
+    RESTARTED_STORE_BELIEVED,
+    /** A look-up believes a store that has no stamp or hides its incarnation, without a comparison with etcd. */
+    UNPROVEN_STORE_BELIEVED,
+    /** A store is judged only when its claim is used. */
+    CLAIM_FROM_BEFORE_AUDIT_COUNTS,
+    /** A store is judged only when it is asked for its claim. */
+    CLAIM_FROM_AFTER_RESTORE_COUNTS,
+    /** A restored store vouches for its old snapshot of the policies once it is audited. */
+    RESTORED_SNAPSHOT_USED,
+    /** A policy counts as in force although a store has an earlier snapshot. */
+    IN_FORCE_IGNORES_STORES,
+    /** New key rules are used although a store vouches for others. */
+    KEY_RULES_IGNORE_STORES,
+    /** A snapshot is written before etcd has a receipt that covers it. */
+    SNAPSHOT_WRITTEN_UNANNOUNCED,
+    /** A late writer replaces a snapshot that it has not seen. */
+    SNAPSHOT_REPLACED_UNCOMPARED,
+    /** A writer goes by a receipt that is older than the policies and key rules that it copies. */
+    RECEIPT_READ_BEFORE_POLICIES,
+    /** A receipt is signed while a sidecar may still go by the earlier snapshot. */
+    LOAN_NOT_AWAITED,
+    /** A sidecar goes by a snapshot after its loan has ended. */
+    LOAN_NEVER_ENDS,
+    /** A writer believes a restored store that no loan is running. */
+    RESTORE_FORGETS_LOAN,
     /** A repair does not see the old copies. */
     REPAIR_IGNORES_OLD_COPIES,
     /** The commit compares the map and not the record. */

@@ -1,5 +1,6 @@
 package io.foreshard.simulation;
 
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.KnownStores;
 import io.foreshard.core.recovery.RunningAudit;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,9 @@ final class ModelAudits {
 
         /** Applies some of the corrections that are due, and returns whether there were any. */
         boolean correctSome();
+
+        /** Returns the items that the store claims although the map names another home. */
+        List<ItemId> falseClaims();
 
         void requireNoSecondHome();
     }
@@ -62,6 +68,9 @@ final class ModelAudits {
 
     /** Restores the store, and returns when every process has accepted it. */
     void run() {
+        Dice pace = world.separateDice();
+        List<ColdLookUp> lookUps = coldLookUps();
+        lookUps.forEach(ColdLookUp::step);
         restore();
         List<AuditingProcess> auditing = new ArrayList<>();
         while (auditing.size() < PROCESSES) {
@@ -75,8 +84,20 @@ final class ModelAudits {
                 restore();
             }
             world.dice.pick(auditing).step();
+            pace.pick(lookUps).step();
             auditing.removeIf(process -> process.hasAccepted);
         }
+    }
+
+    /** The second sidecar sees a store that was never stamped, and the third a Redis that hides its incarnation. */
+    private List<ColdLookUp> coldLookUps() {
+        var ofHidden = new StoreStamp(DEPLOYMENT, CONFIRMED_EPOCH, Instant.EPOCH, "/ ");
+        return Stream.<Supplier<StoreProof>>of(
+                        this::proof,
+                        () -> new StoreProof(Optional.of(partition), DATABASE, proof().incarnation(), Optional.empty()),
+                        () -> new StoreProof(Optional.of(partition), "", "/", Optional.of(ofHidden)))
+                .map(shown -> new ColdLookUp(world, shown, store::falseClaims))
+                .toList();
     }
 
     private void restore() {

@@ -39,6 +39,9 @@ final class Seed {
 
     private static void run(World world, Cluster cluster) {
         world.log(() -> "faults: " + world.profile());
+        if (world.hasPolicies) {
+            new ModelSnapshots(world, world.separateDice()).run();
+        }
         cluster.start();
         Rollback rollback = new Rollback(cluster);
         Setback setback = new Setback(cluster);

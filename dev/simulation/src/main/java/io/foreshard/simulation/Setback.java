@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.access.HomeClaim;
 import io.foreshard.core.recovery.Correction;
 import io.foreshard.core.recovery.Discrepancy;
 import io.foreshard.core.recovery.Evidence;
 import io.foreshard.core.recovery.ItemRecord;
 import io.foreshard.core.recovery.Reconciliation;
 import io.foreshard.core.recovery.StoreAudit;
+import io.foreshard.core.store.Holding;
 import io.foreshard.core.store.OwnerRecord;
 import io.foreshard.core.store.Role;
 import java.util.ArrayList;
@@ -40,6 +42,10 @@ final class Setback {
             Bug.AUDIT_SERVES_AFTER_FINDING,
             Bug.AUDIT_IGNORES_NOTED_SETBACK,
             Bug.SUPERSEDED_AUDIT_ACCEPTS_STORE,
+            Bug.RESTARTED_STORE_BELIEVED,
+            Bug.UNPROVEN_STORE_BELIEVED,
+            Bug.CLAIM_FROM_BEFORE_AUDIT_COUNTS,
+            Bug.CLAIM_FROM_AFTER_RESTORE_COUNTS,
             Bug.REPAIR_IGNORES_OLD_COPIES);
 
     private static final long WATCHED_MICROS = 4_000_000;
@@ -155,6 +161,18 @@ final class Setback {
                     .filter(step -> !world.has(
                             step instanceof Correction.SetHome ? Bug.AUDIT_IGNORES_CUSTOMERS : Bug.AUDIT_IGNORES_ITEMS))
                     .toList());
+        }
+
+        @Override
+        public List<ItemId> falseClaims() {
+            return cluster.items().stream()
+                    .filter(item -> {
+                        ModelItem held = store.store.item(item);
+                        return HomeClaim.of(store.id(), new Holding(held.own(), held.effective(), held.version()))
+                                .filter(claim -> !claim.home().equals(cluster.map.home(item)))
+                                .isPresent();
+                    })
+                    .toList();
         }
 
         @Override

@@ -34,6 +34,7 @@ final class Sidecar extends Actor {
     private static final Routing ROUTING = new Routing(
             Duration.ofMillis(1_500), Duration.ofMillis(2_500), Duration.ofMillis(10), Duration.ofMillis(200));
     private static final long TIMEOUT_MICROS = 400_000;
+    private static final double EVICTION_CHANCE = 0.2;
     private static final long PLACING_MICROS = 500_000;
 
     /** Stands for creating and deleting an item in one step: it raises the version of an absent item, and its value expires at once. */
@@ -45,6 +46,7 @@ final class Sidecar extends Actor {
             cluster, node, item -> fetch(item, (stamp, read) -> {}, () -> {}, Bug.REFRESH_WITHOUT_TOKEN));
     private final ChangeFollower changes = new ChangeFollower(cluster, node, cache, refresher);
     private final Map<ItemId, Home> believed = new HashMap<>();
+    private final ModelLookUps lookUps = new ModelLookUps(cluster, node);
     private long traces;
 
     /** Where it creates new customers. One of an earlier release leaves that to the rule. */
@@ -218,6 +220,9 @@ final class Sidecar extends Actor {
 
     private void run(Operation<?> operation) {
         cluster.chaos.onOperation(this, operation.item);
+        if (world.looksUp && dice.chance(EVICTION_CHANCE)) {
+            believed.remove(operation.item);
+        }
         cluster.staleHome(operation.item)
                 .or(() -> Optional.ofNullable(believed.get(operation.item)))
                 .ifPresentOrElse(operation::askHome, operation::askMap);
@@ -247,7 +252,10 @@ final class Sidecar extends Actor {
         abstract void answered(R outcome, Home home, long askedAtMillis);
 
         void askMap() {
-            refresh(item, this::askHome).onFailure(code -> givenUp.run());
+            Consumer<Optional<Home>> first =
+                    ModelLookUps.firstOf(2, home -> home.ifPresentOrElse(this::askHome, givenUp));
+            refresh(item, home -> first.accept(Optional.of(home))).onFailure(code -> first.accept(Optional.empty()));
+            lookUps.find(item, first);
         }
 
         void askHome(Home home) {
@@ -260,7 +268,16 @@ final class Sidecar extends Actor {
         <T> void send(Home home, Network.Service<T> service, Consumer<T> then) {
             attempts++;
             call(cluster.store(home.partition()).node, "operation", service, then)
-                    .onFailure(code -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home));
+                    .onFailure(code -> unlessArrived(
+                            home, () -> take(ROUTING.afterFailure(code, attempts, elapsedMillis()), home)));
+        }
+
+        /** The call to the silent home may still arrive there. */
+        private void unlessArrived(Home silent, Runnable otherwise) {
+            lookUps.find(
+                    item,
+                    claim -> claim.filter(home -> home.epoch() > silent.epoch())
+                            .ifPresentOrElse(this::askHome, otherwise));
         }
 
         void refused(Refusal refusal, Home asked) {

@@ -37,6 +37,9 @@ final class World {
     /** Sidecars refresh their copies, except in the search for a bug that has nothing to do with it. */
     final boolean refreshes;
 
+    /** Sidecars ask their region's stores for homes, with the same exception. */
+    final boolean looksUp;
+
     /** Once a store has gone back in time, it may refuse commands that it would otherwise have to obey. */
     boolean hasRolledBack;
 
@@ -57,6 +60,7 @@ final class World {
         this.hasSlowHandovers = seed % 7 == 0;
         this.handsOverDuringFreeze = seed % 7 == 1;
         this.refreshes = bug.map(Bug.REFRESH_WITHOUT_TOKEN::equals).orElse(true);
+        this.looksUp = bug.map(ModelLookUps.BUGS::contains).orElse(true);
         this.dice = new Dice(seed);
         this.keepsStory = keepsStory;
         this.rules = new StoreRules(bug);
@@ -65,7 +69,12 @@ final class World {
 
     /** Returns when the backup for the {@link Rollback} is taken. It draws from other dice, so that it changes nothing else of the seed. */
     long backUpMicros(long maxMicros) {
-        return new Dice(~seed).between(0, maxMicros);
+        return separateDice().between(0, maxMicros);
+    }
+
+    /** Returns dice whose use changes nothing else of the seed. */
+    Dice separateDice() {
+        return new Dice(~seed);
     }
 
     Profile profile() {
