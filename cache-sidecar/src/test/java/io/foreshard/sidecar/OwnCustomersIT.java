@@ -52,7 +52,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * etcd and the default partition fall silent, and eu-west keeps serving what its PostgreSQL and its Redis own. The tests follow one outage from its first
- * second, and no request for a customer of the region is repeated. Rows are adopted in us-2, which stays in reach.
+ * second, and no read or write of a customer of the region is repeated. Rows are adopted in us-2, which stays in reach.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OwnCustomersIT {
@@ -217,6 +217,10 @@ class OwnCustomersIT {
         assertHome(US_1, client.call("FORESHARD.HOME", "seen:c"));
         assertHome(EU_2, client.call("FORESHARD.HOME", "seen:b"));
         assertHome(US_2, client.call("FORESHARD.HOME", "2:shop"));
+        SidecarWorld.await(
+                "the home of another spelling",
+                SOON,
+                () -> client.call("FORESHARD.HOME", "01:shop").contains("eu-1"));
         assertEquals(
                 "-TRYAGAIN the home of '3:shop' is not known: etcd does not answer, and no verified partition in reach owns it\r\n",
                 client.call("FORESHARD.HOME", "3:shop"));
