@@ -8,6 +8,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.postgres.PostgresFailures;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
@@ -35,10 +36,14 @@ final class FirstContact {
     private static final Logger LOG = LoggerFactory.getLogger(FirstContact.class);
     private static final Duration PATIENCE_WITH_ETCD = Duration.ofSeconds(5);
 
+    private static final Duration ASK_EVERY = Duration.ofSeconds(1);
     private static final Duration MIN_PATIENCE = Duration.ofSeconds(3);
 
     /** A login with TLS and SCRAM, the setup of its session, and the examination and initialization of the store take about this many. */
     private static final int ROUND_TRIPS = 25;
+
+    /** A region that has lost etcd has often lost the other regions too, and its own customers should not wait for those. */
+    private static final Duration PATIENCE_WHEN_CUT_OFF = Duration.ofSeconds(2);
 
     private FirstContact() {}
 
@@ -52,14 +57,14 @@ final class FirstContact {
     }
 
     /** Waits for the rule in etcd or, while etcd does not answer, takes the one that the stores go by. Returns whether etcd has answered. */
-    static boolean awaitRule(
-            ShardMapReader map, List<Endpoint> etcd, Collection<? extends PartitionStore> stores, Duration atMost)
+    static boolean awaitRule(ShardMapReader map, List<Endpoint> etcd, SidecarStores stores, Duration atMost)
             throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
         long patienceUntil = System.nanoTime() + PATIENCE_WITH_ETCD.toNanos();
-        while (!map.awaitRule(Duration.ofSeconds(1))) {
+        long askedAt = System.nanoTime();
+        while (!map.awaitRule(ASK_EVERY)) {
             if (System.nanoTime() > patienceUntil) {
-                Optional<DefaultRule> held = map.staleness().isZero() ? Optional.empty() : heldRule(stores, atMost);
+                Optional<DefaultRule> held = map.staleness().isZero() ? Optional.empty() : nearestRule(stores, atMost);
                 if (held.isPresent()) {
                     LOG.warn("etcd at {} does not answer; starting with the default rule that the stores hold", etcd);
                     map.assumeRule(held.get());
@@ -70,9 +75,17 @@ final class FirstContact {
                                 + " 'foreshard init' was run",
                         etcd);
             }
-            TimeUnit.SECONDS.sleep(1); // it returns immediately when etcd answers and holds no rule
+            // The wait for the rule ends immediately when etcd answers and holds none.
+            TimeUnit.NANOSECONDS.sleep(askedAt + ASK_EVERY.toNanos() - System.nanoTime());
+            askedAt = System.nanoTime();
         }
         return true;
+    }
+
+    private static Optional<DefaultRule> nearestRule(SidecarStores stores, Duration patience)
+            throws InterruptedException {
+        Optional<DefaultRule> local = heldRule(stores.local().values(), patience);
+        return local.isPresent() ? local : heldRule(stores.all().values(), patience);
     }
 
     /** The newest rule that any of the stores goes by, but not one that only closes its own store. */
@@ -86,14 +99,22 @@ final class FirstContact {
     /** @param patience with those that do not answer */
     static void initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration patience)
             throws InterruptedException {
-        all(
-                stores.all().values(),
-                patience,
-                etcdAnswers ? store -> stores.guard(store.id()).initialize(rule) : store -> store.initialize(rule));
+        if (etcdAnswers) {
+            all(
+                    stores.all().values(),
+                    patience,
+                    store -> stores.guard(store.id()).initialize(rule));
+            return;
+        }
+        all(stores.local().values(), patience, store -> store.initialize(rule));
+        List<AsyncPartitionStore> distant = stores.all().values().stream()
+                .filter(store -> !stores.local().containsKey(store.id()))
+                .toList();
+        all(distant, stores.local().isEmpty() ? patience : PATIENCE_WHEN_CUT_OFF, store -> store.initialize(rule));
     }
 
-    private static void all(
-            Collection<? extends PartitionStore> stores, Duration patience, Consumer<PartitionStore> task)
+    /** Runs the task for all stores in parallel, and logs the failures. */
+    static void all(Collection<? extends PartitionStore> stores, Duration patience, Consumer<PartitionStore> task)
             throws InterruptedException {
         ExecutorService threads =
                 Executors.newFixedThreadPool(Math.max(1, stores.size()), DaemonThreads.named("first-contact"));

@@ -8,6 +8,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
@@ -44,13 +45,18 @@ final class KeyRuleAgreement {
     private final KeyRuleRegister register;
     private final Collection<? extends PartitionStore> stores;
     private final DefaultRule rule;
+    private final LocalSnapshots snapshots;
+    private final LimitedLog mismatches = LimitedLog.oncePerOutage(LOG);
     private volatile boolean agreed = true;
+    private boolean hasHeardEtcd;
 
     KeyRuleAgreement(
             ForeshardConfiguration configuration,
             KeyRuleRegister register,
             Collection<? extends PartitionStore> stores,
-            DefaultRule rule) {
+            DefaultRule rule,
+            LocalSnapshots snapshots) {
+        this.snapshots = snapshots;
         this.own = new KeyRules(configuration.sidecar().keyRules());
         this.configuration = configuration;
         this.register = register;
@@ -64,7 +70,7 @@ final class KeyRuleAgreement {
     }
 
     /**
-     * Returns once this sidecar may serve. A sidecar with rules waits for etcd. One without rules starts without etcd too, and is checked when etcd is back.
+     * Returns once this sidecar may serve. Without etcd it goes by the snapshots in its region's stores, and is checked when etcd is back.
      *
      * @param etcdAnswers false if etcd is known to be unavailable
      * @throws IllegalStateException if it may not use its rules
@@ -73,13 +79,16 @@ final class KeyRuleAgreement {
             throws InterruptedException {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
         long patienceUntil = System.nanoTime() + PATIENCE_WITH_SIDECARS.toNanos();
-        boolean mayStart = own.equals(KeyRules.NONE) && !etcdAnswers;
+        boolean mayStart = !etcdAnswers && mayStartWithoutEtcd();
+        boolean hasJoined = false;
         while (!mayStart) {
             try {
-                mayStart = tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
+                hasJoined = hasJoined || tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
+                mayStart =
+                        hasJoined && snapshots.replaceOtherThan(register.read().rules());
             } catch (ControlPlaneException e) {
                 waiting.warn("sidecar.keyRules cannot be compared with those in etcd yet: {}", e.getMessage());
-                mayStart = own.equals(KeyRules.NONE);
+                mayStart = mayStartWithoutEtcd();
             }
             if (!mayStart) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
@@ -87,6 +96,18 @@ final class KeyRuleAgreement {
         }
         register.stay(sidecar, lease);
         resources.add(register.watch(this::compare));
+    }
+
+    /** Without a snapshot, only a sidecar that has no rules starts. */
+    boolean mayStartWithoutEtcd() throws InterruptedException {
+        List<SnapshotHead> heads = snapshots.usable();
+        if (!heads.stream().allMatch(head -> head.hasKeyRules(own))) {
+            mismatches.warn(
+                    "sidecar.keyRules is {}, but the stores of this region have other rules; restore those, or wait for etcd",
+                    own.rules());
+            return false;
+        }
+        return !heads.isEmpty() || own.equals(KeyRules.NONE);
     }
 
     private boolean tryToJoin(String sidecar, SessionLease lease, boolean patient) throws InterruptedException {
@@ -174,7 +195,16 @@ final class KeyRuleAgreement {
         return name.substring(0, (name.length() + 1) / 2).replaceAll("\\p{Cntrl}", "?") + "...";
     }
 
-    private void compare(KeyRules registered) {
+    /** Refuses all keys if a store has got other rules. Only etcd lifts that, since a second store may just be behind. */
+    synchronized void compareWithSnapshot(SnapshotHead head) {
+        if (agreed && !hasHeardEtcd && !head.hasKeyRules(own)) {
+            LOG.error("sidecar.keyRules is {}, but the stores have got other rules; all keys are refused", own.rules());
+            agreed = false;
+        }
+    }
+
+    private synchronized void compare(KeyRules registered) {
+        hasHeardEtcd = true;
         boolean same = registered.equals(own);
         if (agreed && !same) {
             LOG.error(

@@ -67,6 +67,7 @@ import io.foreshard.workflows.homes.CustomerAssignments;
 import io.foreshard.workflows.homes.SignUps;
 import io.foreshard.workflows.policies.PolicyFollower;
 import io.foreshard.workflows.policies.PolicyTopic;
+import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -103,7 +104,6 @@ final class SidecarProcess implements Service {
 
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     private static final Duration SECRETS_EVERY = Duration.ofSeconds(10);
-    private static final Duration POLICIES_AT_START = Duration.ofSeconds(3);
 
     private final ForeshardConfiguration configuration;
     private final Region region;
@@ -138,7 +138,7 @@ final class SidecarProcess implements Service {
     private volatile boolean stopping;
 
     /**
-     * Starts it; without etcd it goes by the rule that the stores hold, and waits until one answers.
+     * Starts it; without etcd it goes by the rules and policies that the stores hold, and waits until one answers.
      *
      * @throws IllegalStateException if a port is taken
      * @throws IllegalArgumentException if the region has no sidecar
@@ -166,22 +166,25 @@ final class SidecarProcess implements Service {
         serveHealth();
         Duration patience = FirstContact.patience(topology, region);
         boolean etcdAnswers =
-                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), stores.values(), patience);
+                FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, patience);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
         FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);
+        var snapshots = new LocalSnapshots(partitions, new SnapshotWriter(etcd, configuration), supervisor);
         keyRules = new KeyRuleAgreement(
                 configuration,
                 new KeyRuleRegister(etcd, StartOptions.ofSidecar(configuration)),
                 stores.values(),
-                map.rule().orElseThrow());
+                map.rule().orElseThrow(),
+                snapshots);
         agreeOnKeyRules(lease, etcdAnswers);
         Watermarks watermarks = new Watermarks(
                 stores.keySet(),
                 new Streams(configuration.kafka().settings(Topic.ITEM_CHANGES).partitions()));
         compareClocks(watermarks);
         HomeMap homes = partitions.homeMap(map);
-        RegionPolicies policies = new RegionPolicies(region, configuration.controlGroup(), registeredPolicies());
+        RegionPolicies policies = new RegionPolicies(
+                region, configuration.controlGroup(), etcdAnswers ? registeredPolicies() : Optional.empty());
         loops = resources.add(new EventLoops(Math.max(1, Runtime.getRuntime().availableProcessors())));
         RegionalCache regional = regional(watermarks);
         Shadows shadows = resources.add(new Shadows(partitions.local(), homes, policies::allows, metrics.registry()));
@@ -201,10 +204,11 @@ final class SidecarProcess implements Service {
         }
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
-        followPolicies(policies, lease);
+        PolicyFollower follower = followPolicies(policies, lease, snapshots);
         publishChanges(map.rule().orElseThrow(), lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
-        policies.awaitKnown(POLICIES_AT_START);
+        snapshots.awaitPolicies(
+                follower, policies, keyRules, etcdAnswers ? LocalSnapshots.PATIENCE_WITH_SERVERS : Duration.ZERO);
         listeners.server().acceptClients();
         supervisor.start(Task.every("secrets", SECRETS_EVERY, listeners::refreshSecrets)
                 .after(SECRETS_EVERY)
@@ -353,13 +357,14 @@ final class SidecarProcess implements Service {
                 .orElse(2);
     }
 
-    private void followPolicies(RegionPolicies policies, SessionLease lease) {
+    private PolicyFollower followPolicies(RegionPolicies policies, SessionLease lease, LocalSnapshots snapshots) {
         var self = new PolicyReceipts.Signer(
                 name(), ListeningAddress.onThisHost(listeners.server().address()));
         var topic = new PolicyTopic(configuration.kafka(), region);
-        resources
-                .add(new PolicyFollower(etcd, lease, topic, self, policies::apply))
-                .start(supervisor);
+        var follower = resources.add(new PolicyFollower(etcd, lease, topic, self, policies::apply));
+        snapshots.keepCurrent(follower);
+        follower.start(supervisor);
+        return follower;
     }
 
     /** Empty if etcd does not answer. */

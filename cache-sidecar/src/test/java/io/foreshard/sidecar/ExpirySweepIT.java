@@ -59,7 +59,7 @@ class ExpirySweepIT {
                         () -> {
                             Thread.sleep(200 + SESSIONS / 100);
                             return redis.size().equals(new PartitionStore.Size(1, VALUE.length()))
-                                    && number(sql, "SELECT count(value) FROM foreshard.item") == 1;
+                                    && number(sql, "SELECT count(value) FROM foreshard.item WHERE customer <> ''") == 1;
                         });
             }
             assertEquals(1, listed(postgres));

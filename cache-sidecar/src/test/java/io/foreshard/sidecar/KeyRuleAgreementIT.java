@@ -5,20 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.Endpoint;
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
+import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
+import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.policy.PolicyVersion;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.schemas.PlacementPolicy;
+import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.Await;
+import io.foreshard.workflows.policies.SnapshotLoan;
+import io.foreshard.workflows.policies.SnapshotWriter;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Sidecars with different key rules on real servers. */
+/** Sidecars agree on key rules and policies on real servers, through etcd or through the snapshots in their stores. */
 class KeyRuleAgreementIT {
 
     private static final List<String> SESSIONS = List.of("sess:{customer}");
@@ -41,12 +63,17 @@ class KeyRuleAgreementIT {
         try (SidecarWorld world = new SidecarWorld()) {
             try (SidecarProcess first = start(world, SESSIONS, "");
                     RawConnection client = SidecarWorld.connect(first)) {
+                awaitSnapshot(world);
                 assertEquals("+OK\r\n", client.call("MSET", "sess:secret-id", "v", "cust42:cart", "w"));
                 String running = refusal(world, MORE, "");
                 assertTrue(running.contains("Sidecars that use those are running"), running);
             }
             try (SidecarProcess harmless = start(world, MORE, "");
                     RawConnection client = SidecarWorld.connect(harmless)) {
+                assertTrue(awaitSnapshot(world)
+                        .head()
+                        .hasKeyRules(
+                                new KeyRules(MORE.stream().map(KeyRule::parse).toList())));
                 assertEquals("$1\r\nv\r\n", client.call("GET", "sess:secret-id"));
             }
             String hiding = refusal(world, List.of(), "rules-of-an-earlier-change");
@@ -61,6 +88,113 @@ class KeyRuleAgreementIT {
                         Duration.ofSeconds(60),
                         () -> client.call("GET", "cust42:cart").startsWith("-UNAVAILABLE sidecar.keyRules"));
             }
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // the first sidecar only has to run
+    void a_sidecar_that_is_cut_off_from_its_start_goes_by_the_snapshot_while_its_store_vouches() throws Exception {
+        try (SidecarWorld world = new SidecarWorld();
+                ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                EtcdClient etcd = EtcdClient.connect(
+                        ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU))) {
+            world.send(Topic.PLACEMENT_POLICIES, PlacementPolicy.class, "ohio", onlyInAmerica("ohio"));
+            try (SidecarProcess first = start(world, SESSIONS, "")) {
+                awaitSnapshot(world);
+                world.postgres.restart();
+                awaitSnapshot(world);
+            }
+            assertFalse(startsWithoutEtcd(world, etcd, MORE));
+            assertFalse(startsWithoutEtcd(world, etcd, List.of()));
+            try (SidecarProcess alone = startCutOff(world, silent, SESSIONS);
+                    RawConnection client = SidecarWorld.connect(alone)) {
+                assertEquals("+OK\r\n", client.call("MSET", "sess:anna", "v", "utah-1:cart", "w"));
+                assertNotCreated(client, "sess:ohio-1");
+
+                setBehindItsBack(world, etcd, onlyInAmerica("utah"));
+                assertNotCreated(client, "utah-1:other");
+
+                world.postgres.restart();
+                SidecarWorld.await(
+                        "the end of the loan",
+                        Duration.ofSeconds(60),
+                        () -> client.call("SET", "anna:" + UUID.randomUUID(), "v")
+                                        .startsWith("-TRYAGAIN")
+                                && client.call("SET", "sess:anna", "w").equals("+OK\r\n"));
+                assertNotCreated(client, "anna:new");
+            }
+        }
+    }
+
+    private static boolean startsWithoutEtcd(SidecarWorld world, EtcdClient etcd, List<String> rules) throws Exception {
+        ForeshardConfiguration configuration =
+                world.document().set("sidecar.keyRules", rules).toConfiguration(Map.of());
+        try (Resources resources = new Resources()) {
+            var supervisor = new Supervisor(
+                    resources, Ticker.SYSTEM, List.of(StoreException.class, ControlPlaneException.class));
+            var stores = new SidecarStores(configuration, SidecarWorld.EU, etcd, resources, supervisor);
+            var snapshots = new LocalSnapshots(stores, new SnapshotWriter(etcd, configuration), supervisor);
+            Await.atMost(Duration.ofSeconds(60))
+                    .until("the store vouches", () -> !snapshots.usable().isEmpty());
+            return new KeyRuleAgreement(
+                            configuration,
+                            new KeyRuleRegister(etcd),
+                            List.of(),
+                            new ShardMap(etcd).rule().orElseThrow(),
+                            snapshots)
+                    .mayStartWithoutEtcd();
+        }
+    }
+
+    private static SidecarProcess startCutOff(SidecarWorld world, ServerSocket silent, List<String> rules)
+            throws InterruptedException {
+        String nowhere = "127.0.0.1:" + silent.getLocalPort();
+        ConfigurationDocument document = world.document()
+                .set("sidecar.keyRules", rules)
+                .set("etcd.endpoints", List.of(Endpoint.parse(nowhere)))
+                .set("kafka.bootstrapServers", List.of(nowhere))
+                .set("partitions.us-1.port", silent.getLocalPort());
+            return new SidecarProcess(document.toConfiguration(Map.of()), SidecarWorld.EU, InstantSource.system());
+    }
+
+    private static void assertNotCreated(RawConnection client, String key) throws IOException {
+        String answer = client.call("SET", key, "v");
+        assertTrue(answer.startsWith("-"), answer);
+        assertEquals("$-1\r\n", client.call("GET", key));
+    }
+
+    private static PlacementPolicy onlyInAmerica(String state) {
+        return PlacementPolicy.newBuilder()
+                .setId(state)
+                .setCustomerPattern(state + "-*")
+                .setAllowedRegions(List.of("us-east"))
+                .build();
+    }
+
+    /** Does what the command does, which reaches the store and does not know of the sidecar. */
+    private static void setBehindItsBack(SidecarWorld world, EtcdClient etcd, PlacementPolicy policy)
+            throws InterruptedException {
+        PolicyRegister register = new PolicyRegister(etcd);
+        PolicyRegister.Stored stored = register.read();
+        PolicyVersion next = stored.versions().change(policy.getId(), PolicyJson.text(policy), Instant.now());
+        var unused = register.store(stored, stored.versions().with(List.of(next)), true);
+        try (var store = (AsyncPartitionStore) world.store(SidecarWorld.EU_1)) {
+            assertTrue(new SnapshotWriter(etcd, world.configuration()).update(store, SnapshotWriter.IfAbsent.SKIP));
+        }
+    }
+
+    private static SnapshotLoan.Content awaitSnapshot(SidecarWorld world) throws Exception {
+        try (var store = (AsyncPartitionStore) world.store(SidecarWorld.EU_1)) {
+            String server = store.stamps().prove().server();
+            SidecarWorld.await(
+                    "a snapshot of the present server",
+                    Duration.ofSeconds(60),
+                    () -> store.stamps()
+                            .snapshot()
+                            .head()
+                            .filter(head -> head.server().equals(server))
+                            .isPresent());
+            return new SnapshotLoan(store, Ticker.SYSTEM).read();
         }
     }
 

@@ -34,6 +34,9 @@ import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.workflows.policies.PolicyFollower;
 import io.foreshard.workflows.policies.PolicyTopic;
+import io.foreshard.workflows.policies.SnapshotKeeper;
+import io.foreshard.workflows.policies.SnapshotWriter;
+import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -120,6 +123,7 @@ final class StartUp {
         var topic = new PolicyTopic(configuration.kafka(), self.region());
         var follower = resources.add(new PolicyFollower(
                 session.client(), session.plane().lease(), topic, PolicyReceipts.Signer.executor(self.id()), obeyed));
+        keepSnapshots(follower);
         follower.start(supervisor);
         DeadLetters deadLetters = new DeadLetters(self.id(), outbox, engine.metrics());
         BooleanSupplier ready = () -> follower.hasSigned() && engine.stores().areProbed();
@@ -132,6 +136,16 @@ final class StartUp {
         enforce(policies, directory);
         moveCustomers(policies, directory, ready);
         intakeTask = supervisor.startLoop("intake", intake, intake::stop);
+    }
+
+    /** This covers the stores of a region whose sidecars have stopped. */
+    private void keepSnapshots(PolicyFollower follower) {
+        var writer = new SnapshotWriter(session.client(), configuration);
+        follower.signAlsoFor(writer);
+        for (StoreGuard guard : engine.stores().guards()) {
+            supervisor.start(new SnapshotKeeper(writer, follower, guard, supervisor.ticker())
+                    .task(SnapshotWriter.IfAbsent.SKIP));
+        }
     }
 
     /** Keeps this executor's migrations, and all items while it is elected, to the placement policies and the capacities of the partitions. */

@@ -14,13 +14,21 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
 import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.controls.SnapshotReceipts;
 import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.OperatorPolicy;
+import io.foreshard.core.policy.PolicyVersions;
+import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.operations.Servers;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
@@ -29,6 +37,8 @@ import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Server;
 import io.foreshard.workflows.policies.PolicyFollower;
 import io.foreshard.workflows.policies.PolicyTopic;
+import io.foreshard.workflows.policies.SnapshotLoan;
+import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,6 +48,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -334,6 +346,67 @@ class PolicyCommandIT {
         assertMissing("run: foreshard policy forget web-1");
         assertEquals("forgotten: sidecar us-east-7 on web-1\n", succeed("policy", "forget", "web-1"));
         succeed("policy", "remove", "late");
+    }
+
+    @Test
+    void a_change_waits_only_for_stores_with_a_snapshot_and_writes_them_without_any_process() throws Exception {
+        succeed("policy", "set", "late", "--customers", "early-*", "--exclude");
+        try (Servers reached = new Servers(configuration, TestServers.EU)) {
+            AsyncPartitionStore store = reached.store(new PartitionId("ap-1"));
+            var writer = new SnapshotWriter(reached.etcd(), configuration);
+            var loan = new SnapshotLoan(store, Ticker.SYSTEM);
+            assertEquals(Optional.empty(), store.stamps().snapshot().head(), "only a sidecar creates it");
+            assertTrue(writer.update(store, SnapshotWriter.IfAbsent.CREATE));
+            SnapshotHead first = loan.read().head();
+            assertTrue(writer.update(store, SnapshotWriter.IfAbsent.CREATE));
+            assertEquals(first, loan.read().head(), "nothing has changed");
+
+            new SnapshotReceipts(reached.etcd()).forget(store.id()); // as an etcd does that is restored
+            store.stamps().snapshot().lend(Duration.ofSeconds(3));
+            succeed("policy", "set", "late", "--customers", "later-*", "--exclude");
+            assertEquals(Duration.ZERO, store.stamps().snapshot().remainingLoan());
+            assertEquals(
+                    "later-*",
+                    Objects.requireNonNull(
+                                    PolicyJson.parseAll(loan.read().policies()).get("late"))
+                            .getCustomerPattern());
+
+            PolicyVersions newest = loan.read().policies();
+            EtcdClient etcd = reached.etcd();
+            etcd.change(
+                    "lose a policy",
+                    List.of(),
+                    Ops.delete(etcd.keys().policyVersions() + "late"),
+                    Ops.delete(etcd.keys().policies() + "late"));
+            assertFalse(writer.update(store, SnapshotWriter.IfAbsent.SKIP));
+            assertEquals(newest, loan.read().policies(), "a snapshot never goes back");
+            assertEquals(newest, new PolicyRegister(etcd).read().versions());
+
+            servers.ap.stop();
+            try {
+                assertMissing("missing: the snapshot in partition ap-1 has revision");
+                assertEarlierCommandsWait(etcd, writer);
+                assertEquals("forgotten: the snapshot in partition ap-1\n", succeed("policy", "forget", "ap-1"));
+                succeed("policy", "remove", "late");
+            } finally {
+                servers.ap.restart();
+            }
+        }
+    }
+
+    /** A command of release 0.4 compares the field {@code revision} of each process's receipt with that of its change. */
+    private void assertEarlierCommandsWait(EtcdClient etcd, SnapshotWriter writer) throws IOException {
+        try (SessionLease lease = lease(etcd);
+                PolicyFollower follower = follower(etcd, lease, new ArrayList<>())) {
+            follower.signAlsoFor(writer);
+            follower.followTopic();
+            follower.followEtcd();
+            long latest = new PolicyRegister(etcd).revision();
+            byte[] receipt =
+                    etcd.list(etcd.keys().sidecarReceipts()).get(0).getValue().getBytes();
+            assertTrue(new ObjectMapper().readTree(receipt).required("revision").asLong() < latest);
+            assertEquals(latest, new PolicyReceipts(etcd).roll().leased().get(0).revision());
+        }
     }
 
     private void assertMissing(String line) {

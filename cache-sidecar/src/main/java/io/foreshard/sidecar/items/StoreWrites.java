@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import java.util.List;
+import java.util.Optional;
 
 /** How writes get into a store. Thread-safe; blocks. */
 @FunctionalInterface
@@ -10,6 +11,11 @@ public interface StoreWrites {
 
     /** As {@link PartitionStore#apply(List)}. */
     List<WriteOutcome> apply(PartitionStore store, List<PartitionStore.Write> writes);
+
+    /** Returns why no item can be created at present, in words that clients may read. Does not block. */
+    default Optional<String> obstacleToNewItems() {
+        return Optional.empty();
+    }
 
     /** Passes them on; a single one needs no batch. */
     static List<WriteOutcome> direct(PartitionStore store, List<PartitionStore.Write> writes) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ public final class RegionPolicies {
     private final PoliciesInForce policies = new PoliciesInForce();
     private final CountDownLatch known = new CountDownLatch(1);
     private volatile Consumer<List<String>> onChange = globs -> {};
+    private volatile BooleanSupplier areCurrent = () -> true;
 
     /** The policies are known and forbid nothing here: true for most regions, and saves looking at each key. */
     private volatile boolean everythingMayBeHere;
@@ -57,13 +59,18 @@ public final class RegionPolicies {
         onChange = listener;
     }
 
+    /** Lets the policies count as unknown whenever the condition does not hold. It is asked for every request. */
+    public void trustOnlyWhile(BooleanSupplier condition) {
+        areCurrent = condition;
+    }
+
     /** Whether a copy may be in this region. */
     public boolean allows(Key key) {
-        return everythingMayBeHere || allows(key.item());
+        return (everythingMayBeHere && areCurrent.getAsBoolean()) || allows(key.item());
     }
 
     private boolean allows(ItemId item) {
-        return policies.areKnown()
+        return areKnown()
                 && policies.of(item)
                         .flatMap(OperatorPolicy::allowedRegions)
                         .map(allowed -> allowed.contains(region))
@@ -80,7 +87,7 @@ public final class RegionPolicies {
 
     /** Whether every item may have any home, as far as is known. */
     boolean isEveryHomeAllowed() {
-        return everyHomeIsAllowed;
+        return everyHomeIsAllowed && areCurrent.getAsBoolean();
     }
 
     /** The policy that counts for an item; empty also as long as they are not known. */
@@ -88,9 +95,9 @@ public final class RegionPolicies {
         return policies.of(item);
     }
 
-    /** Whether the policies were read. */
+    /** Whether the policies were read, and may still be trusted. */
     public boolean areKnown() {
-        return policies.areKnown();
+        return policies.areKnown() && areCurrent.getAsBoolean();
     }
 
     public void awaitKnown(Duration timeout) throws InterruptedException {

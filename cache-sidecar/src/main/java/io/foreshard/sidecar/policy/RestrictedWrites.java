@@ -52,6 +52,13 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
         return outcomes;
     }
 
+    @Override
+    public Optional<String> obstacleToNewItems() {
+        return policies.areKnown() || policies.isEveryHomeAllowed()
+                ? Optional.empty()
+                : Optional.of("no item is created while this sidecar does not know the placement policies");
+    }
+
     private Map<ItemId, Refusal> refusals(PartitionStore store, List<Write> writes) {
         Map<ItemId, Located> doubtful = new LinkedHashMap<>();
         writes.stream()
@@ -82,7 +89,7 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
 
     private Refusal refuseNew(ItemId item, Home home, long version) {
         Optional<OperatorPolicy> policy = policies.of(item);
-        if (policy.isEmpty()) {
+        if (policy.isEmpty() || !policies.areKnown()) {
             return new Refusal.NotReady();
         }
         firstHomes.accept(new FirstHomes.Homeless(item, policy.get(), home, version));

@@ -15,4 +15,6 @@ public interface Stamps {
      * @return whether it has this stamp now
      */
     boolean write(StoreProof seen, StoreStamp stamp);
+
+    SnapshotSlot snapshot();
 }

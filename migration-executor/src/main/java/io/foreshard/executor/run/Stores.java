@@ -35,6 +35,10 @@ public final class Stores implements AutoCloseable {
         guards.forEach(guard -> keepers.put(guard.store().id(), new StoreKeeper(guard, rule, clock)));
     }
 
+    public List<StoreGuard> guards() {
+        return guards;
+    }
+
     /** Returns the task that renews the stamps of the stores while this executor is elected. */
     public Task stamping(EtcdClient etcd, Leadership election) {
         return new Stamper(etcd, guards, partition -> status(partition).reachable(), InstantSource.system())

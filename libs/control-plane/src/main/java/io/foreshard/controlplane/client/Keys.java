@@ -132,6 +132,11 @@ public record Keys(String prefix) {
         return prefix + "/policy-receipt/";
     }
 
+    /** These receipts say which policies and key rules each store has. */
+    public String snapshotReceipts() {
+        return prefix + "/snapshot-receipt/";
+    }
+
     /** These receipts outlive the lease of their sidecar. */
     public String sidecarReceipts() {
         return policyReceipts() + "sidecar/";

@@ -3,6 +3,8 @@ package io.foreshard.core.recovery;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.keys.KeyRules;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Describes the snapshot of policies and key rules that a store keeps for sidecars that start without etcd. It is small, however many policies there are.
@@ -16,6 +18,8 @@ import java.util.Optional;
 public record SnapshotHead(long serial, String server, String policies, String keyRules) {
     /** A Redis that hides its ids reports this incarnation after every start. */
     private static final String HIDDEN_INCARNATION = "/";
+
+    private static final Pattern TEXT = Pattern.compile("(\\d{1,18}) (\\S+) (\\S+) (.*)");
 
     /** Returns whether a restore of this store would be noticed without etcd. Other stores get no snapshot. */
     public static boolean canBeKeptBy(StoreProof proof) {
@@ -37,6 +41,20 @@ public record SnapshotHead(long serial, String server, String policies, String k
             return Optional.of("has restarted or was restored since it got its snapshot");
         }
         return Optional.empty();
+    }
+
+    /** Returns the form that the stores keep and compare. */
+    public String text() {
+        return serial + " " + policies + " " + keyRules + " " + server;
+    }
+
+    /** Returns empty for any other text than that of {@link #text}. */
+    public static Optional<SnapshotHead> parse(String text) {
+        Matcher parts = TEXT.matcher(text);
+        return parts.matches()
+                ? Optional.of(new SnapshotHead(
+                        Long.parseLong(parts.group(1)), parts.group(4), parts.group(2), parts.group(3)))
+                : Optional.empty();
     }
 
     public boolean hasKeyRules(KeyRules rules) {

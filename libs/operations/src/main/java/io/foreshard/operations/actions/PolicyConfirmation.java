@@ -20,9 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Finds out whether every executor, every sidecar and every fence of a table group obeys a revision of the policies. Thread-safe; calls block. */
+/** Finds out whether every executor, every sidecar, every snapshot in a store and every fence of a table group obeys a revision of the policies. Thread-safe; calls block. */
 public final class PolicyConfirmation {
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -30,10 +30,12 @@ public final class PolicyConfirmation {
 
     private final Servers servers;
     private final PolicyReceipts receipts;
+    private final SnapshotConfirmation snapshots;
 
     public PolicyConfirmation(Servers servers) {
         this.servers = servers;
         this.receipts = new PolicyReceipts(servers.etcd());
+        this.snapshots = new SnapshotConfirmation(servers);
     }
 
     /** Waits until all obey the revision, and returns a line for each that does not in time. While no executor runs, it writes the fences itself. */
@@ -41,10 +43,15 @@ public final class PolicyConfirmation {
         return untilNone(() -> attempt(revision), timeout);
     }
 
-    private static List<String> untilNone(Supplier<List<String>> look, Duration timeout) throws InterruptedException {
+    @FunctionalInterface
+    private interface Look {
+        List<String> missing() throws InterruptedException;
+    }
+
+    private static List<String> untilNone(Look look, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
-            List<String> missing = look.get();
+            List<String> missing = look.missing();
             if (missing.isEmpty() || System.nanoTime() - deadline >= 0) {
                 return missing;
             }
@@ -52,7 +59,7 @@ public final class PolicyConfirmation {
         }
     }
 
-    private List<String> attempt(long revision) {
+    private List<String> attempt(long revision) throws InterruptedException {
         try {
             Roll roll = receipts.roll();
             roll.lapsed().stream().filter(PolicyConfirmation::hasEnded).forEach(receipts::forget);
@@ -65,15 +72,20 @@ public final class PolicyConfirmation {
             if (executors.isEmpty() && !fences.isEmpty()) {
                 missing.addAll(write(fences));
             }
+            if (executors.isEmpty()) {
+                snapshots.findUnrecorded();
+            }
+            missing.addAll(snapshots.write(revision));
             return missing;
         } catch (ControlPlaneException e) {
             return List.of("what the processes obey is not known: " + e.getMessage());
         }
     }
 
-    /** Returns a line for each process that has not confirmed the revision, and changes nothing. */
+    /** Returns a line for each process or snapshot that has not confirmed the revision, and changes nothing. */
     public List<String> missingProcesses(long revision) {
-        return missingProcesses(receipts.roll(), revision);
+        return Stream.concat(missingProcesses(receipts.roll(), revision).stream(), snapshots.missing(revision).stream())
+                .toList();
     }
 
     private static List<String> missingProcesses(Roll roll, long revision) {
@@ -116,7 +128,7 @@ public final class PolicyConfirmation {
                 .isPresent();
     }
 
-    /** Takes the operator's word that those sidecars of a host have ended that hold no lease, and returns them. */
+    /** Takes the operator's word that those sidecars of a host have ended that hold no lease, or that the server of a partition has, and returns them. */
     public List<String> forget(String host) {
         List<Receipt> ended = receipts.roll().lapsed().stream()
                 .filter(receipt -> receipt.signer()
@@ -125,7 +137,10 @@ public final class PolicyConfirmation {
                         .isPresent())
                 .toList();
         ended.forEach(receipts::forget);
-        return ended.stream().map(receipt -> receipt.signer().describe()).toList();
+        // A host may have the name of a partition, and the word about its sidecars says nothing about that store.
+        return ended.isEmpty()
+                ? snapshots.forget(host)
+                : ended.stream().map(receipt -> receipt.signer().describe()).toList();
     }
 
     private List<PolicyFence> fences() {

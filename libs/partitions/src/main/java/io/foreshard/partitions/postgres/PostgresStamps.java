@@ -3,6 +3,7 @@ package io.foreshard.partitions.postgres;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.partitions.SnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -18,12 +19,11 @@ import java.util.Optional;
 record PostgresStamps(PostgresPool pool) implements Stamps {
 
     /** The data source asks for the same text. */
-    private static final String INCARNATION =
-            "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, '/',"
-                    + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
+    static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint, '/',"
+            + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
     /** A standby and a base backup keep both numbers, and loading a dump assigns them anew. */
-    private static final String DATABASE = "(SELECT concat(tableoid, '/', xmin) FROM foreshard.schema_version LIMIT 1)";
+    static final String DATABASE = "(SELECT concat(tableoid, '/', xmin) FROM foreshard.schema_version LIMIT 1)";
 
     private static final String PROOF = """
             SELECT p.partition_id, %s AS database, %s AS incarnation, s.epoch, s.shadow_as_of, s.fields ->> 'deployment' AS deployment, s.fields ->> 'server' AS server
@@ -42,6 +42,11 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
     @Override
     public StoreProof prove() {
         return pool.read(PostgresStamps::proofOf);
+    }
+
+    @Override
+    public SnapshotSlot snapshot() {
+        return new PostgresSnapshotSlot(pool);
     }
 
     static StoreProof proofOf(Connection connection) throws SQLException {

@@ -3,6 +3,7 @@ package io.foreshard.partitions.redis;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
 import io.foreshard.core.recovery.StoreStamp;
+import io.foreshard.partitions.SnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,6 +14,11 @@ record RedisStamps(RedisConnections connections) implements Stamps {
     @Override
     public StoreProof prove() {
         return proof(connections.read(RedisScripts.STAMP, new Arguments()));
+    }
+
+    @Override
+    public SnapshotSlot snapshot() {
+        return new RedisSnapshotSlot(connections);
     }
 
     static StoreProof proof(RedisRows answer) {

@@ -1,10 +1,4 @@
 -- Returns the partition, the incarnation and the stamp. With arguments, it first writes that stamp if the store is as the caller has seen it.
--- The id of the replication changes at a promotion, and that of the run at a start. A server that hides them has one incarnation for ever.
-local function info(section, field)
-    local text = redis.pcall('INFO', section)
-    return type(text) == 'string' and string.match(text, field .. ':(%x+)') or ''
-end
-local incarnation = info('server', 'run_id') .. '/' .. info('replication', 'master_replid')
 local deployment, epoch, millis, server, seen = ARGV[1], ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 local held = redis.call('HGET', META, 'stamp_epoch') or '0'
 if server == incarnation .. ' ' and compare(seen, held) <= 0 and compare(held, epoch) <= 0 and redis.call('EXISTS', META) == 1 then

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,12 @@ public final class PolicyFollower implements AutoCloseable {
     private volatile Contact withTopic = Contact.UNTRIED;
     private volatile @Nullable Set<OperatorPolicy> applied;
     private volatile @Nullable Receipt signed;
+    private volatile boolean hasServersWord;
+    private volatile LongUnaryOperator revisionInStores = LongUnaryOperator.identity();
+    private long signedForStores;
+
+    /** These count until the servers have shown them too. They are not passed on, because their store may not have been compared with etcd. */
+    private @Nullable PolicyVersions fromSnapshots;
 
     private PolicyVersions comparedWithTopic = PolicyVersions.NONE;
     private List<String> unreadable = List.of();
@@ -106,6 +113,32 @@ public final class PolicyFollower implements AutoCloseable {
                 .failureMeans("the topic of policies cannot be read or completed at present"));
     }
 
+    /** Makes the commands of release 0.4, which read only the receipts of processes, wait for the snapshots too. */
+    public void signAlsoFor(SnapshotWriter snapshots) {
+        revisionInStores = snapshots::revisionInStores;
+    }
+
+    /** Obeys the policies of a store's snapshot, or newer ones, without waiting for a silent server. */
+    public synchronized void assume(PolicyVersions snapshot) {
+        if (fromSnapshots == null || !snapshot.newerThan(fromSnapshots).isEmpty()) {
+            fromSnapshots = fromSnapshots == null ? snapshot : fromSnapshots.with(snapshot);
+            apply();
+        }
+    }
+
+    /** Returns whether the policies that were applied include all those of etcd or of the topic, so that they do not rest on a snapshot alone. */
+    public boolean hasServersWord() {
+        return hasServersWord;
+    }
+
+    public boolean hasReadEtcd() {
+        return withEtcd == Contact.READ;
+    }
+
+    Stored stored() {
+        return stored;
+    }
+
     /** Returns whether etcd has a receipt under the present lease. Without one, a change may have been confirmed while this process counted as gone. */
     public boolean hasSigned() {
         Receipt receipt = signed;
@@ -143,8 +176,13 @@ public final class PolicyFollower implements AutoCloseable {
             return;
         }
         Receipt receipt = new Receipt(signer, leaseId.getAsLong(), stored.revision(), listener.fencesWith(policies));
-        if (!receipt.equals(signed) && receipts.sign(receipt)) {
+        if (receipt.equals(signed) && signedForStores == receipt.revision()) {
+            return;
+        }
+        long inStores = revisionInStores.applyAsLong(receipt.revision());
+        if ((!receipt.equals(signed) || inStores != signedForStores) && receipts.sign(receipt, inStores)) {
             signed = receipt;
+            signedForStores = inStores;
         }
     }
 
@@ -209,10 +247,23 @@ public final class PolicyFollower implements AutoCloseable {
     private synchronized void learn(PolicyVersions versions) {
         PolicyVersions before = known;
         known = before.with(versions);
-        if (applied == null ? !knowsAll() : known.equals(before)) {
-            return;
+        boolean outgrowsSnapshots = fromSnapshots != null
+                && withEtcd == Contact.READ
+                && fromSnapshots.newerThan(known).isEmpty();
+        if (outgrowsSnapshots) {
+            fromSnapshots = null;
         }
-        Set<OperatorPolicy> policies = PolicyJson.parseAll(known).values().stream()
+        if (applied == null ? knowsAll() : !known.equals(before)) {
+            apply();
+        }
+        hasServersWord = hasServersWord
+                || ((stored.complete() || withTopic == Contact.READ)
+                        && known.unknownOf(stored.names()).isEmpty());
+    }
+
+    private void apply() {
+        PolicyVersions newest = fromSnapshots == null ? known : known.with(fromSnapshots);
+        Set<OperatorPolicy> policies = PolicyJson.parseAll(newest).values().stream()
                 .map(PoliciesInForce::toPolicy)
                 .collect(Collectors.toUnmodifiableSet());
         if (!policies.equals(applied)) {

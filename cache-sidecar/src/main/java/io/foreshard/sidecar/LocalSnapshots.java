@@ -1,0 +1,126 @@
+package io.foreshard.sidecar;
+
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Task;
+import io.foreshard.sidecar.policy.RegionPolicies;
+import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.SnapshotKeeper;
+import io.foreshard.workflows.policies.SnapshotLoan;
+import io.foreshard.workflows.policies.SnapshotWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the snapshots of policies and key rules in this region's stores, and goes by them while the sidecar has not reached etcd. Thread-safe; calls block. */
+final class LocalSnapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
+    private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
+    private static final Duration PATIENCE_WITH_STORES = Duration.ofSeconds(3);
+    static final Duration PATIENCE_WITH_SERVERS = Duration.ofSeconds(3);
+
+    private final SidecarStores stores;
+    private final SnapshotWriter writer;
+    private final Supervisor supervisor;
+    private final Map<PartitionId, SnapshotLoan> loans = new TreeMap<>();
+    private final LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
+
+    LocalSnapshots(SidecarStores stores, SnapshotWriter writer, Supervisor supervisor) {
+        this.stores = stores;
+        this.writer = writer;
+        this.supervisor = supervisor;
+        stores.local()
+                .keySet()
+                .forEach(id -> loans.put(id, new SnapshotLoan(stores.guard(id).store(), supervisor.ticker())));
+    }
+
+    /** Returns the snapshots for which a store of this region vouches. */
+    List<SnapshotHead> usable() throws InterruptedException {
+        Queue<SnapshotHead> heads = new ConcurrentLinkedQueue<>();
+        forEachLoan(loan -> heads.add(loan.read().head()));
+        return List.copyOf(heads);
+    }
+
+    private void forEachLoan(Consumer<SnapshotLoan> work) throws InterruptedException {
+        FirstContact.all(
+                stores.local().values(),
+                PATIENCE_WITH_STORES,
+                store -> work.accept(Objects.requireNonNull(loans.get(store.id()))));
+    }
+
+    /** Replaces the snapshots of all regions that have other key rules than the registered ones, and returns whether there was none. */
+    boolean replaceOtherThan(KeyRules registered) throws InterruptedException {
+        List<SnapshotReceipt> behind = writer.behind(receipt -> receipt.holdsBack(registered));
+        for (SnapshotReceipt receipt : behind) {
+            PartitionId partition = receipt.partition();
+            String progress = "they are being replaced";
+            try {
+                boolean unused = writer.update(stores.guard(partition).store(), SnapshotWriter.IfAbsent.SKIP);
+            } catch (StoreException e) {
+                progress = String.valueOf(e.getMessage());
+            }
+            waiting.warn(
+                    "waiting for partition {}, which has earlier key rules ({}); if its server has stopped, run: foreshard policy forget {}",
+                    partition,
+                    progress,
+                    partition);
+        }
+        return behind.isEmpty();
+    }
+
+    void keepCurrent(PolicyFollower follower) {
+        follower.signAlsoFor(writer);
+        for (PartitionId partition : loans.keySet()) {
+            supervisor.start(new SnapshotKeeper(writer, follower, stores.guard(partition), supervisor.ticker())
+                    .task(SnapshotWriter.IfAbsent.CREATE));
+        }
+    }
+
+    /**
+     * Returns when the policies are known, or when neither the servers nor the snapshots have given them in time. Until then nothing is cached or created.
+     *
+     * @param patience how long etcd and Kafka get before the snapshots are asked
+     */
+    void awaitPolicies(PolicyFollower follower, RegionPolicies policies, KeyRuleAgreement keyRules, Duration patience)
+            throws InterruptedException {
+        policies.awaitKnown(patience);
+        if (policies.areKnown() && follower.hasReadEtcd()) {
+            return;
+        }
+        Consumer<SnapshotLoan.Content> obey = snapshot -> {
+            policies.trustOnlyWhile(
+                    () -> follower.hasServersWord() || loans.values().stream().anyMatch(SnapshotLoan::isValid));
+            keyRules.compareWithSnapshot(snapshot.head());
+            follower.assume(snapshot.policies());
+        };
+        if (follower.hasReadEtcd()) {
+            // The sidecar signs a receipt, so it needs no loan. The snapshot only stands in for the topic.
+            forEachLoan(loan -> follower.assume(loan.read().policies()));
+            return;
+        }
+        forEachLoan(loan -> loan.renew(obey));
+        loans.forEach((partition, loan) -> supervisor.start(renewing(partition, () -> loan.renew(obey))
+                .when(() -> !follower.hasReadEtcd() || !follower.hasServersWord())));
+        policies.awaitKnown(PATIENCE_WITH_SERVERS.minus(patience));
+    }
+
+    private static Task renewing(PartitionId partition, Task.Round round) {
+        return Task.every("snapshot-loan-" + partition, RENEW_EVERY, round)
+                .backingOff(Backoff.constant(RENEW_EVERY))
+                .failureMeans("partition '" + partition
+                        + "' does not vouch for the policies, so new items may have to wait for etcd or Kafka");
+    }
+}

@@ -1,0 +1,92 @@
+package io.foreshard.operations.actions;
+
+import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.controls.SnapshotReceipts;
+import io.foreshard.controlplane.members.KeyRuleRegister;
+import io.foreshard.core.PartitionId;
+import io.foreshard.core.keys.KeyRules;
+import io.foreshard.core.recovery.SnapshotReceipt;
+import io.foreshard.core.store.StoreException;
+import io.foreshard.operations.Servers;
+import io.foreshard.workflows.policies.SnapshotWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the stores from which a sidecar could start with earlier policies, and gives them the latest. Thread-safe; calls block. */
+final class SnapshotConfirmation {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotConfirmation.class);
+
+    private final Servers servers;
+    private final SnapshotWriter writer;
+    private volatile boolean hasSearched;
+
+    SnapshotConfirmation(Servers servers) {
+        this.servers = servers;
+        this.writer = new SnapshotWriter(servers.etcd(), servers.configuration());
+    }
+
+    /** Returns a line for each store that holds the revision back, and changes nothing. */
+    List<String> missing(long revision) {
+        return behind(revision).stream()
+                .map(receipt -> describe(receipt, revision, ""))
+                .toList();
+    }
+
+    /** Tries to write those stores first, because no process may be running. A store that only a process reaches counts as soon as that has written it. */
+    List<String> write(long revision) throws InterruptedException {
+        Map<PartitionId, String> failures = new HashMap<>();
+        for (SnapshotReceipt receipt : behind(revision)) {
+            try {
+                boolean unused = writer.update(servers.store(receipt.partition()), SnapshotWriter.IfAbsent.SKIP);
+            } catch (StoreException e) {
+                failures.put(receipt.partition(), " (" + e.getMessage() + ")");
+            }
+        }
+        return behind(revision).stream()
+                .map(receipt -> describe(receipt, revision, failures.getOrDefault(receipt.partition(), "")))
+                .toList();
+    }
+
+    /** Looks once for snapshots whose receipts etcd has lost, as a running executor does. A store that fails does not count, since nothing says that it has one. */
+    void findUnrecorded() throws InterruptedException {
+        if (hasSearched) {
+            return;
+        }
+        SnapshotReceipts receipts = new SnapshotReceipts(servers.etcd());
+        for (PartitionId partition : servers.configuration().partitions().keySet()) {
+            try {
+                boolean unused = receipts.of(partition).isPresent()
+                        || writer.update(servers.store(partition), SnapshotWriter.IfAbsent.SKIP);
+            } catch (StoreException e) {
+                LOG.debug("partition {} cannot be searched for a snapshot", partition, e);
+            }
+        }
+        hasSearched = true;
+    }
+
+    /** A server that has stopped comes back as another incarnation, which vouches for nothing. Only a store that holds a change back is forgotten. */
+    List<String> forget(String partition) {
+        long revision = new PolicyRegister(servers.etcd()).revision();
+        KeyRules rules = new KeyRuleRegister(servers.etcd()).read().rules();
+        List<PartitionId> named =
+                writer.behind(receipt -> receipt.holdsBack(revision) || receipt.holdsBack(rules)).stream()
+                        .map(SnapshotReceipt::partition)
+                        .filter(id -> id.toString().equals(partition))
+                        .toList();
+        named.forEach(new SnapshotReceipts(servers.etcd())::forget);
+        return named.stream().map(id -> "the snapshot in partition " + id).toList();
+    }
+
+    private List<SnapshotReceipt> behind(long revision) {
+        return writer.behind(receipt -> receipt.holdsBack(revision));
+    }
+
+    private static String describe(SnapshotReceipt receipt, long revision, String failure) {
+        return "the snapshot in partition " + receipt.partition() + " has revision " + receipt.revision() + ", not "
+                + revision + failure + "; if its server has stopped, run: foreshard policy forget "
+                + receipt.partition();
+    }
+}

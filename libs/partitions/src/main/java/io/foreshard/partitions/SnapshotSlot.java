@@ -1,0 +1,24 @@
+package io.foreshard.partitions;
+
+import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.store.Bytes;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The place beside a store's stamp that holds a snapshot of the policies and key rules. Thread-safe; calls block. */
+public interface SnapshotSlot {
+    /** Returns empty if the store has no snapshot. Some process must have initialized the store. */
+    Optional<SnapshotHead> head();
+
+    /** Returns the encoded policies, or empty if the store no longer has this head. */
+    Optional<Bytes> body(SnapshotHead head);
+
+    /** Writes a snapshot if the store still has the head that was seen and is the server that the next one names, and returns whether it did. */
+    boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body);
+
+    /** Records that a sidecar may go by what it reads next for this long, by the store's clock. */
+    void lend(Duration period);
+
+    /** Returns how long sidecars may still go by what they have read until now. */
+    Duration remainingLoan();
+}

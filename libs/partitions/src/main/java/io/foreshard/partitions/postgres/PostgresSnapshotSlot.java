@@ -1,0 +1,59 @@
+package io.foreshard.partitions.postgres;
+
+import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.partitions.SnapshotSlot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the snapshot in those columns of the stamp's row that no release writes there: the head in {@code successor}, the body in {@code value}, and the end of
+ * the loan in {@code shadow_reads}. The listings of earlier releases would show a second row. A large body is stored out of line, so a stamp does not copy it.
+ * Thread-safe.
+ */
+record PostgresSnapshotSlot(PostgresPool pool) implements SnapshotSlot {
+    private static final String ROW = " WHERE customer = '' AND item = ''";
+    private static final String NOW = "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+    private static final String HEAD = "SELECT (SELECT successor FROM foreshard.item" + ROW + ")";
+    private static final String BODY = "SELECT value FROM foreshard.item" + ROW + " AND successor = ?";
+    private static final String LEND =
+            "INSERT INTO foreshard.item AS i (customer, item, shadow_reads) VALUES ('', '', " + NOW + " + ?)"
+                    + " ON CONFLICT (customer, item) DO UPDATE SET shadow_reads = greatest(i.shadow_reads, excluded.shadow_reads)";
+    private static final String LOAN = "SELECT greatest(0, max(shadow_reads) - " + NOW + ") FROM foreshard.item" + ROW;
+
+    private static final String REPLACE = """
+            INSERT INTO foreshard.item AS i (customer, item, successor, value) SELECT '', '', ?::text, ?::bytea WHERE ?::text = concat(%s, ' ', %s)
+            ON CONFLICT (customer, item) DO UPDATE SET successor = excluded.successor, value = excluded.value
+            WHERE coalesce(i.successor, '') = ?""".formatted(PostgresStamps.INCARNATION, PostgresStamps.DATABASE);
+
+    @Override
+    public Optional<SnapshotHead> head() {
+        return pool.read(connection -> Statements.text(connection, HEAD)).flatMap(SnapshotHead::parse);
+    }
+
+    @Override
+    public Optional<Bytes> body(SnapshotHead head) {
+        List<Bytes> found = pool.read(
+                connection -> Statements.list(connection, BODY, row -> Bytes.wrap(row.getBytes(1)), head.text()));
+        return found.stream().findFirst();
+    }
+
+    @Override
+    public boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body) {
+        String expected = seen.map(SnapshotHead::text).orElse("");
+        long rows = pool.write(
+                connection -> Statements.call(connection, REPLACE, next.text(), body.array(), next.server(), expected));
+        return rows == 1;
+    }
+
+    @Override
+    public void lend(Duration period) {
+        long unused = pool.write(connection -> Statements.call(connection, LEND, period.toMillis()));
+    }
+
+    @Override
+    public Duration remainingLoan() {
+        return pool.read(connection -> Statements.one(connection, LOAN, row -> Duration.ofMillis(row.getLong(1))));
+    }
+}

@@ -1,0 +1,47 @@
+package io.foreshard.partitions.redis;
+
+import io.foreshard.core.recovery.SnapshotHead;
+import io.foreshard.core.store.Bytes;
+import io.foreshard.partitions.SnapshotSlot;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Keeps the snapshot in further fields of the hash that holds the default rule and the stamp. Thread-safe. */
+record RedisSnapshotSlot(RedisConnections connections) implements SnapshotSlot {
+    @Override
+    public Optional<SnapshotHead> head() {
+        return SnapshotHead.parse(read(new Arguments().text("head")).text(0));
+    }
+
+    @Override
+    public Optional<Bytes> body(SnapshotHead head) {
+        RedisRows answer = read(new Arguments().text("body").text(head.text()));
+        return answer.isNil(0) ? Optional.empty() : Optional.of(answer.bytes(0));
+    }
+
+    @Override
+    public boolean replace(Optional<SnapshotHead> seen, SnapshotHead next, Bytes body) {
+        Arguments arguments = new Arguments()
+                .text("replace")
+                .text(seen.map(SnapshotHead::text).orElse(""))
+                .text(next.text())
+                .text(next.server())
+                .bytes(body);
+        return RedisRows.of(connections.write(RedisScripts.SNAPSHOT, arguments)).number(0) == 1;
+    }
+
+    @Override
+    public void lend(Duration period) {
+        var unused = connections.write(
+                RedisScripts.SNAPSHOT, new Arguments().text("lend").number(period.toMillis()));
+    }
+
+    @Override
+    public Duration remainingLoan() {
+        return Duration.ofMillis(read(new Arguments().text("loan")).number(0));
+    }
+
+    private RedisRows read(Arguments arguments) {
+        return connections.read(RedisScripts.SNAPSHOT, arguments);
+    }
+}
