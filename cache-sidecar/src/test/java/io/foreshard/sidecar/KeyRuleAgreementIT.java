@@ -109,10 +109,10 @@ class KeyRuleAgreementIT {
             try (SidecarProcess alone = startCutOff(world, silent, SESSIONS);
                     RawConnection client = SidecarWorld.connect(alone)) {
                 assertEquals("+OK\r\n", client.call("MSET", "sess:anna", "v", "utah-1:cart", "w"));
-                assertNotCreated(client, "sess:ohio-1");
+                assertNotCreated(client, "sess:ohio-1", "a placement policy forbids its home");
 
                 setBehindItsBack(world, etcd, onlyInAmerica("utah"));
-                assertNotCreated(client, "utah-1:other");
+                assertNotCreated(client, "utah-1:other", "placement polic");
 
                 world.postgres.restart();
                 SidecarWorld.await(
@@ -121,7 +121,7 @@ class KeyRuleAgreementIT {
                         () -> client.call("SET", "anna:" + UUID.randomUUID(), "v")
                                         .startsWith("-TRYAGAIN")
                                 && client.call("SET", "sess:anna", "w").equals("+OK\r\n"));
-                assertNotCreated(client, "anna:new");
+                assertNotCreated(client, "anna:new", "does not know the placement policies");
             }
         }
     }
@@ -154,12 +154,12 @@ class KeyRuleAgreementIT {
                 .set("etcd.endpoints", List.of(Endpoint.parse(nowhere)))
                 .set("kafka.bootstrapServers", List.of(nowhere))
                 .set("partitions.us-1.port", silent.getLocalPort());
-            return new SidecarProcess(document.toConfiguration(Map.of()), SidecarWorld.EU, InstantSource.system());
+        return new SidecarProcess(document.toConfiguration(Map.of()), SidecarWorld.EU, InstantSource.system());
     }
 
-    private static void assertNotCreated(RawConnection client, String key) throws IOException {
+    private static void assertNotCreated(RawConnection client, String key, String cause) throws IOException {
         String answer = client.call("SET", key, "v");
-        assertTrue(answer.startsWith("-"), answer);
+        assertTrue(answer.startsWith("-TRYAGAIN") && answer.contains(cause), answer);
         assertEquals("$-1\r\n", client.call("GET", key));
     }
 

@@ -306,7 +306,16 @@ public final class Homes implements AutoCloseable {
         } else if (request instanceof HomeRequest.Read && reason == Routing.Reason.UNKNOWN) {
             reported = Routing.Reason.UNREACHABLE;
         }
-        request.fail(request.failure(reported, why));
+        Optional<String> obstacle = reported == Routing.Reason.MOVING && request instanceof HomeRequest.Write
+                ? settings.writes()
+                        .obstacleToCreating(request.key().item(), request.home().partition())
+                : Optional.empty();
+        request.fail(
+                obstacle.isPresent()
+                        ? new HomeException(
+                                reported,
+                                "TRYAGAIN '" + request.key() + "' cannot be written at present: " + obstacle.get())
+                        : request.failure(reported, why));
     }
 
     /** Returns the budget for values that have been read, until their batch ends. */

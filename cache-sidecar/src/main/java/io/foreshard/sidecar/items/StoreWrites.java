@@ -1,5 +1,7 @@
 package io.foreshard.sidecar.items;
 
+import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
 import java.util.List;
@@ -12,8 +14,8 @@ public interface StoreWrites {
     /** As {@link PartitionStore#apply(List)}. */
     List<WriteOutcome> apply(PartitionStore store, List<PartitionStore.Write> writes);
 
-    /** Returns why no item can be created at present, in words that clients may read. Does not block. */
-    default Optional<String> obstacleToNewItems() {
+    /** Returns why the item cannot be created in this home, in words that clients may read. Does not block. */
+    default Optional<String> obstacleToCreating(ItemId item, PartitionId home) {
         return Optional.empty();
     }
 

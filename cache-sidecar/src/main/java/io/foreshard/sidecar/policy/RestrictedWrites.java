@@ -53,10 +53,14 @@ record RestrictedWrites(RegionPolicies policies, AllowedHomes allowed, Consumer<
     }
 
     @Override
-    public Optional<String> obstacleToNewItems() {
-        return policies.areKnown() || policies.isEveryHomeAllowed()
-                ? Optional.empty()
-                : Optional.of("no item is created while this sidecar does not know the placement policies");
+    public Optional<String> obstacleToCreating(ItemId item, PartitionId home) {
+        if (policies.isEveryHomeAllowed() || isAllowed(item, home)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                policies.areKnown()
+                        ? "a placement policy forbids its home, and it has no other one yet"
+                        : "this sidecar does not know the placement policies, and creates nothing until it does");
     }
 
     private Map<ItemId, Refusal> refusals(PartitionStore store, List<Write> writes) {
