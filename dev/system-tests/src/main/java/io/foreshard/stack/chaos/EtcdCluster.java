@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The members of etcd, each called by its HTTP gateway. Thread-safe. */
-final class EtcdCluster {
+public final class EtcdCluster {
 
     /** Below etcd's limit of 1.5 MiB per request. */
     private static final int VALUE_BYTES = 1_000_000;
@@ -40,7 +40,7 @@ final class EtcdCluster {
     private final List<String> names;
     private final List<Integer> ports;
 
-    EtcdCluster(LocalStack stack) {
+    public EtcdCluster(LocalStack stack) {
         this.names = stack.names("etcd");
         this.ports = names.stream()
                 .map(name -> stack.component(name).server().port())
@@ -75,7 +75,7 @@ final class EtcdCluster {
     }
 
     /** Hands the leadership to this member. */
-    void elect(String name) throws InterruptedException {
+    public void elect(String name) throws InterruptedException {
         repeat(name + " does not become the leader", () -> {
             JsonNode status = call(portOf(name), "maintenance/status", Map.of());
             String member = status.at("/header/member_id").asText();

@@ -10,8 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +120,22 @@ record OutageResult(RegionalOutage outage, boolean sidecarReady, List<Period> pe
             periods.add(Period.of(outage, region, "after", after));
         }
         return new OutageResult(outage, sidecarReady, List.copyOf(periods));
+    }
+
+    /** Returns the share of each kind that was served in the region of the restart, over both phases. The manual's table is made from it. */
+    @JsonProperty("served_in_restarted_region")
+    Map<String, Double> servedInRestartedRegion() {
+        return periods.stream()
+                .filter(period -> period.region().equals(outage.restarted().name()))
+                .flatMap(period -> period.requests().stream())
+                .filter(tally -> tally.sent() > 0)
+                .collect(Collectors.groupingBy(
+                        tally -> tally.kind().label(),
+                        TreeMap::new,
+                        Collectors.teeing(
+                                Collectors.summingDouble(Tally::served),
+                                Collectors.summingDouble(Tally::sent),
+                                (served, sent) -> served / sent)));
     }
 
     @JsonProperty("broken_promises")

@@ -2,6 +2,7 @@ package io.foreshard.stack.chaos;
 
 import static io.foreshard.stack.chaos.RegionCustomers.MIX;
 import static io.foreshard.stack.chaos.RegionCustomers.counter;
+import static io.foreshard.stack.chaos.RegionCustomers.kept;
 import static io.foreshard.stack.chaos.RegionCustomers.newItem;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -86,6 +87,7 @@ final class RegionClient {
         for (int i = 0; i < MIX; i++) {
             key.accept(counter(customers.seen(i)));
             key.accept(customers.quiet(i));
+            key.accept(kept(customers.quiet(i)));
             rows.accept(customers.seen(i));
             ItemId session = customers.session("old", i);
             steps.put(session.key(), () -> write(session) == Outcome.SERVED);
@@ -124,6 +126,7 @@ final class RegionClient {
             case SESSION -> readStrict(customers.session("old", number % MIX));
             case NEW_SESSION -> write(customers.session("new", number));
             case COPY_OF_LOST_HOME -> readBounded(lostKey(outage, number));
+            case STALE_IF_ERROR -> readBounded(kept(lostKey(outage, number)));
             case DISTANT_CHANGING_KEY -> readBounded(distantKey(number));
             case OWN_CONNECTION, SHARED_CONNECTION -> throw new IllegalArgumentException(kind + " needs a pipeline");
         };

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 record RegionCustomers(Region region, DefaultRule rule, ControlGroup controlGroup) {
 
     static final int MIX = 6;
-    static final String KEY_RULES = "counter-session:{customer}, counter-user:{customer}:*";
+    static final String KEY_RULES =
+            "counter-session:{customer}, counter-user:{customer}:*, {keys: *:kept, staleIfError: 1h}";
 
     private static final int MAX_CANDIDATES = 1_000;
 
@@ -50,6 +51,11 @@ record RegionCustomers(Region region, DefaultRule rule, ControlGroup controlGrou
     /** Returns a key that is written only once, and that other regions may copy. */
     ItemId quiet(int number) {
         return counter(customer("quiet", number % (MIX / 2)));
+    }
+
+    /** Returns a second key of the same customer, whose copies may answer while its home is lost. */
+    static ItemId kept(ItemId quiet) {
+        return new ItemId(quiet.customerId(), "kept");
     }
 
     /** No policy applies to a session, so its hash alone decides where it lives. */

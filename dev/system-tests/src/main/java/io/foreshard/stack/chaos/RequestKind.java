@@ -27,6 +27,8 @@ enum RequestKind {
     NEW_SESSION,
     /** A bounded read of a key that does not change, and that this region has read before. */
     COPY_OF_LOST_HOME,
+    /** The same for a key whose rule has {@code staleIfError}. */
+    STALE_IF_ERROR,
     /** A bounded read of a key that another region keeps changing. These reads test the staleness bound. */
     DISTANT_CHANGING_KEY;
 
@@ -48,7 +50,7 @@ enum RequestKind {
 
     /** Whether the clients of a region send it during this outage. */
     boolean occursIn(RegionalOutage outage, Region region) {
-        boolean needsLostHome = isPipelined() || this == COPY_OF_LOST_HOME;
+        boolean needsLostHome = isPipelined() || this == COPY_OF_LOST_HOME || this == STALE_IF_ERROR;
         return !needsLostHome || !outage.lostFrom(region).isEmpty();
     }
 

@@ -88,6 +88,14 @@ class GameDayResultTest {
     }
 
     @Test
+    void the_summary_counts_both_phases_of_the_restarted_region_only() {
+        OutageResult outage = with(
+                request(AP, RequestKind.SESSION, Outcome.FAILED), request(US, RequestKind.SESSION, Outcome.FAILED));
+
+        assertEquals(2.0 / 3, outage.servedInRestartedRegion().get("session"));
+    }
+
+    @Test
     void the_table_and_the_json_show_a_shortfall() throws IOException {
         OutageResult outage = with(request(US, RequestKind.SEEN_READ, Outcome.FAILED));
         StringWriter table = new StringWriter();
