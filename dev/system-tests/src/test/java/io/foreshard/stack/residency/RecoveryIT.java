@@ -391,6 +391,12 @@ class RecoveryIT {
     @Order(10)
     void aDeadPartitionIsGivenUpAndStaysOutIfItReturns() throws Exception {
         assertContains(failing("reconcile", "--lost", EU), "answers, so it is not lost");
+        deployment.server(EU).pause(); // Logins then wait, as they do in the queue of a pooler.
+        try {
+            assertContains(failing("reconcile", "--lost", EU), "If it is lost all the same");
+        } finally {
+            deployment.server(EU).resume();
+        }
         deployment.server(EU).stop();
         assertContains(failing("reconcile"), "nothing was compared", "--lost");
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.postgres;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.StoreGate;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.BreakingRelay;
 import io.foreshard.servers.PgBouncerServer;
@@ -82,6 +84,17 @@ class PostgresPoolIT {
                 return row.getString(1);
             }
         }));
+    }
+
+    @Test
+    void an_audit_reaches_a_store_that_counts_as_down() {
+        PartitionOptions options = options("127.0.0.1", server.port(), "foreshard");
+        StoreGate gate = StoreGate.onDemand(options, () -> {});
+        options.reachability().markDown();
+        try (PostgresPool down = new PostgresPool(options.withGate(gate))) {
+            assertThrows(StoreException.class, () -> execute(down, "SELECT 1"));
+            assertDoesNotThrow(() -> gate.examine(() -> execute(down, "SELECT 1")));
+        }
     }
 
     private static void execute(PostgresPool pool, String sql) {
