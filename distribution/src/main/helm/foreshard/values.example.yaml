@@ -13,6 +13,9 @@ jobs:
 
 configuration:
   regions: [us-east, eu-west]
+  # Executors run in both regions, so that a move ends even if one of them is lost. Kafka and the jobs are in the first.
+  controlPlane:
+    regions: [us-east, eu-west]
   roundTrips:
     us-east: {eu-west: 76ms}
   partitions:
@@ -27,7 +30,8 @@ configuration:
     username: foreshard
     passwordFile: /secrets/kafka/password
   etcd:
-    endpoints: ["etcd.example:2379"]
+    # The member at a third site keeps the quorum when a region is lost.
+    endpoints: ["etcd.us-east.example:2379", "etcd.eu-west.example:2379", "etcd.us-west.example:2379"]
   sidecar:
     users:
       shop: {passwordFile: /secrets/clients/shop}

@@ -103,13 +103,17 @@ class DeploymentFilesIT {
 
     @Test
     @Tag("kubernetes")
-    void aFurtherRegionGetsOnlySidecars() throws IOException {
-        List<String> workloads = Chart.render(Chart.EXAMPLE, "region=eu-west").objects().stream()
+    void aFurtherRegionGetsExecutorsOnlyIfItBelongsToTheControlPlane() throws IOException {
+        assertEquals(List.of("foreshard-executor", "foreshard-sidecar"), workloads("region=eu-west"));
+        assertEquals(
+                List.of("foreshard-sidecar"), workloads("region=eu-west,configuration.controlPlane.regions={us-east}"));
+    }
+
+    private static List<String> workloads(String settings) throws IOException {
+        return Chart.render(Chart.EXAMPLE, settings).objects().stream()
                 .filter(object -> Chart.podOf(object).isObject())
                 .map(object -> object.at("/metadata/name").asText())
                 .toList();
-
-        assertEquals(List.of("foreshard-sidecar"), workloads);
     }
 
     @ParameterizedTest

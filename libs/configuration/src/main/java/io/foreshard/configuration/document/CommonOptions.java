@@ -19,7 +19,9 @@ final class CommonOptions {
                 "The round-trip time between two regions, as `ping` measures it; one direction is enough.");
         sentences.put(
                 "timeZones.*", "The time zone of a region, so that forecasts follow its working day; UTC by default.");
-        sentences.put("controlPlane.regions", "The regions in which etcd and Kafka run; by default the first region.");
+        sentences.put(
+                "controlPlane.regions",
+                "The regions in which members of etcd run, with that of Kafka first; by default the first region.");
         sentences.put("partitions.*.region", "The region that this data store is in.");
         sentences.put("partitions.*.kind", "The kind of this data store.");
         sentences.put("partitions.*.host", "The host name or address of this data store.");
