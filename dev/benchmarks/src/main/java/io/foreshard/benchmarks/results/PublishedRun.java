@@ -50,6 +50,8 @@ record PublishedRun(String name, String command) {
         return List.of(
                 new PublishedRun("demo-items", "scripts/demo --run-folder WORK --json OUT"),
                 bench("pause", "pause"),
+                bench("pause-spread", "pause --etcd-per-region"),
+                new PublishedRun("game-day", "scripts/chaos --game-day --out OUT"),
                 bench("tables", "tables --rows 1000,20000 --moves 10"),
                 bench("migration", "migration --moves-per-second 0"),
                 bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),

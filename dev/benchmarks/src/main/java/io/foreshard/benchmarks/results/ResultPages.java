@@ -52,6 +52,8 @@ record ResultPages(Path project) {
         return Map.of(
                 project.resolve("docs/design/benchmarks.md"),
                 fill(Files.readString(folder().resolve("page.template")), runs),
+                project.resolve("docs/operations/topology.md"),
+                fill(Files.readString(folder().resolve("topology.template")), runs),
                 readme,
                 section.replaceFirst(
                         Matcher.quoteReplacement(fill(Files.readString(folder().resolve("readme.template")), runs))));

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "results",
         description = {
-            "Renews docs/design/benchmarks.md and the README's results, and keeps each run's JSON in docs/results.",
-            "It takes about 45 minutes, and needs the machine for itself."
+            "Renews docs/design/benchmarks.md, docs/operations/topology.md and the README's results, and keeps each run's JSON in docs/results.",
+            "It takes about an hour, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {
 

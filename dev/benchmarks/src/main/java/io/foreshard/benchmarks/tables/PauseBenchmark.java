@@ -13,6 +13,7 @@ import io.foreshard.stack.FlinkMode;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.StackOptions;
+import io.foreshard.stack.chaos.EtcdCluster;
 import io.foreshard.stack.report.Percentiles;
 import io.foreshard.stack.report.ProgressLog;
 import io.foreshard.stack.shop.Shop;
@@ -24,6 +25,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Option;
         name = "pause",
         description = {
             "Starts three regions without the jobs, and moves customers of the shop in every direction, one at a time.",
-            "A pause is the longest time in which neither database admits a transaction of the customer, as seen from beside each of them."
+            "A pause is the longest time in which neither database admits a transaction of the customer, as seen from beside each of them.",
+            "It then times the first writes of new customers in each region."
         })
 public final class PauseBenchmark extends BenchmarkCommand {
 
@@ -52,6 +55,11 @@ public final class PauseBenchmark extends BenchmarkCommand {
     @Option(names = "--tours", description = "rounds of six moves, after one to warm up; default ${DEFAULT-VALUE}")
     private int tours = 4;
 
+    @Option(
+            names = "--etcd-per-region",
+            description = "runs an etcd member in each region, with the leader beside the executor")
+    private boolean etcdPerRegion;
+
     /** @param roundTrips the pause over the round trip between source and target */
     private record Move(String from, String to, double millis, double roundTrips) {}
 
@@ -59,28 +67,30 @@ public final class PauseBenchmark extends BenchmarkCommand {
     protected void run(ProgressLog progress) throws IOException, InterruptedException, SQLException {
         Limits.check("--tours", tours, 1, 1_000);
         try (TemporaryFolder folder = TemporaryFolder.create("pause");
-                LocalStack stack = LocalStack.start(
-                        StackOptions.defaults(folder.resolve("run")).with(options -> {
-                            options.flink = FlinkMode.NONE;
-                            options.executors = 1;
-                            options.settings.putAll(Shop.SETTINGS);
-                        }),
-                        Progress.SILENT)) {
+                LocalStack stack = LocalStack.start(options(folder.resolve("run")), Progress.SILENT)) {
+            if (etcdPerRegion) {
+                new EtcdCluster(stack).elect(stack.names("etcd").get(0));
+            }
             List<Move> moves = tour(stack, newCustomer(stack), progress).stream()
                     .skip(TOUR.length)
                     .toList();
-            Report.writeJson(
-                    Map.of(
-                            "moves",
-                            moves,
-                            "count",
-                            moves.size(),
-                            "millis",
-                            percentiles(moves, Move::millis),
-                            "round_trips",
-                            percentiles(moves, Move::roundTrips)),
-                    out);
+            Map<String, Object> result = new LinkedHashMap<>();
+            result.put("moves", moves);
+            result.put("count", moves.size());
+            result.put("millis", percentiles(moves, Move::millis));
+            result.put("round_trips", percentiles(moves, Move::roundTrips));
+            result.put("first_write_millis", new FirstWrites(stack).medianMillisByRegion(progress));
+            Report.writeJson(result, out);
         }
+    }
+
+    private StackOptions options(Path runFolder) {
+        return StackOptions.defaults(runFolder).with(options -> {
+            options.flink = FlinkMode.NONE;
+            options.executors = 1;
+            options.etcdPerRegion = etcdPerRegion;
+            options.settings.putAll(Shop.SETTINGS);
+        });
     }
 
     private static ItemId newCustomer(LocalStack stack) {
