@@ -109,12 +109,21 @@ abstract class HomeRequest<R> {
             return steps.subList(done, steps.size());
         }
 
-        /** The first of those that remain was accepted. */
+        /**
+         * The first of those that remain was accepted. After a handover only the successor may answer: a home does not remember a write that had no effect,
+         * so the successor could still do it after the client's next write.
+         */
         void accepted(WriteOutcome.Accepted accepted) {
             int index = done;
             Step step = steps.get(index);
-            step.written().complete(Written.of(key(), step.mutation(), home(), accepted));
-            done = index + 1;
+            Written written = Written.of(key(), step.mutation(), home(), accepted);
+            synchronized (this) {
+                if (isHandedOver()) {
+                    return;
+                }
+                done = index + 1;
+            }
+            step.written().complete(written);
             if (done == steps.size()) {
                 result().complete(steps);
             }
