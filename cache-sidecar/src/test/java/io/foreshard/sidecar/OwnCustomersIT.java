@@ -85,17 +85,20 @@ class OwnCustomersIT {
                 open(configuration, partition, rule, known);
             }
             new CustomerAssignments(etcd, STORES)
-                    .assignNew(Map.of("ann", EU_1, "bob", EU_2, "eve", EU_1, "gus", EU_2), (customer, home) -> {});
+                    .assignNew(
+                            Map.of("ann", EU_1, "bob", EU_2, "eve", EU_1, "gus", EU_2, "ida", EU_2),
+                            (customer, home) -> {});
         }
         sidecar = OPEN.add(new SidecarProcess(configuration, EU, InstantSource.system()));
         client = strict(sidecar);
-        for (String key : List.of("seen:a", "seen:b", "seen:c", "eve:abroad")) {
+        for (String key : List.of("seen:a", "seen:b", "seen:c", "eve:abroad", "ida:abroad")) {
             SidecarWorld.await(
                     "a first write", SOON, () -> client.call("SET", key, "1").equals(OK));
         }
         move("seen:a", US_1, EU_1);
         move("seen:b", US_1, EU_2);
         move("eve:abroad", EU_1, US_1);
+        move("ida:abroad", EU_2, US_1);
         move("1:shop", US_2, EU_1);
         prepare("3:shop", US_2, EU_1);
     }
@@ -240,6 +243,17 @@ class OwnCustomersIT {
 
     @Test
     @Order(5)
+    void a_key_that_release_0_1_has_taken_off_its_list_is_not_left_out() throws Exception {
+        try (RawConnection admin = new RawConnection(euRedis.port())) {
+            assertEquals(":1\r\n", admin.call("ZREM", "fs:l:ida", "abroad"));
+            assertEquals(":1\r\n", admin.call("HDEL", "fs:meta", "lists_complete"));
+        }
+        assertError("UNAVAILABLE", client.call("KEYS", "ida:*"));
+        assertEquals("*0\r\n", client.call("KEYS", "ida:other*"));
+    }
+
+    @Test
+    @Order(6)
     void a_sidecar_that_starts_now_believes_only_the_store_that_cannot_have_gone_back() throws Exception {
         assertEquals(OK, client.call("SET", "gus:x", "1"));
         euRedis.stop();

@@ -202,6 +202,12 @@ public interface PartitionStore extends AutoCloseable {
         throw cannotHandOver();
     }
 
+    /**
+     * Makes {@link #listKnown} complete for a caller that cannot add the items of the shard map. A Redis store that an earlier release has created searches all
+     * its keys for that, once.
+     */
+    default void completeKnown() {}
+
     /** All pages of {@link #listKnown(String, Optional, int)}. */
     default List<ItemId> listKnown(String customerId) {
         List<ItemId> all = new ArrayList<>();

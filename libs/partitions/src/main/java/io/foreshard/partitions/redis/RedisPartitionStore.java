@@ -55,6 +55,8 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     /** The cursor with which a {@code SCAN} begins, and which it answers at its end. */
     private static final String SCAN_BOUND = "0";
 
+    private static final int KEYS_PER_REPAIR = 500;
+
     /** Operations forgotten by one script of a trim. */
     private static final int TRIM_BATCH = 2_000;
 
@@ -291,6 +293,16 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         Arguments arguments = new Arguments().number(next.epoch());
         items.forEach(arguments::item);
         var unused = connections.write(RedisScripts.DISOWN, arguments);
+    }
+
+    @Override
+    public void completeKnown() {
+        String cursor = SCAN_BOUND;
+        do {
+            Arguments page = new Arguments().text(cursor).number(KEYS_PER_REPAIR);
+            cursor = RedisRows.of(connections.write(RedisScripts.COMPLETE_LISTS, page))
+                    .text(0);
+        } while (!cursor.equals(SCAN_BOUND));
     }
 
     @Override

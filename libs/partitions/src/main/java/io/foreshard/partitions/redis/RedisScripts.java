@@ -21,6 +21,7 @@ enum RedisScripts {
     KEEP("keep"),
     DISOWN("disown"),
     LIST_KNOWN("list_known"),
+    COMPLETE_LISTS("complete_lists"),
     LIST("list"),
     LIST_ALL("list_all"),
     LIST_CUSTOMERS("list_customers"),

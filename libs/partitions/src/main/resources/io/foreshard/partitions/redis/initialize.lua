@@ -4,7 +4,7 @@ local meta = redis.call('HMGET', META, 'partition', 'schema', 'rule_epoch', 'rul
 if not meta[1] then
     meta = {partition, schema, rule_epoch, rule_partitions}
     redis.call('HSET', META, 'partition', partition, 'schema', schema, 'rule_epoch', rule_epoch,
-        'rule_partitions', rule_partitions)
+        'rule_partitions', rule_partitions, 'lists_complete', '1')
 elseif meta[1] == partition and meta[2] == schema and compare(rule_epoch, meta[3]) > 0 then
     meta[3], meta[4] = rule_epoch, rule_partitions
     redis.call('HSET', META, 'rule_epoch', rule_epoch, 'rule_partitions', rule_partitions)
