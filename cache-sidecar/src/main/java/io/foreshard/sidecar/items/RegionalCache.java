@@ -68,6 +68,11 @@ public interface RegionalCache extends AutoCloseable {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
+    /** Completes once the cache has taken all earlier invalidations, or has failed to. The result never fails. */
+    default CompletableFuture<?> flush() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /** Counts a read that a copy has answered in place of its unreachable home, for {@code foreshard status}. */
     default void countStaleRead() {}
 

@@ -60,7 +60,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private static final String KEYS_PER_PAGE = "1000";
     private static final long PURGE_AGAIN_MILLIS = 500;
-    private static final long CLOSE_MILLIS = 1000;
+    private static final long FLUSH_MILLIS = 1000;
 
     /** Uses that bring no copy are noted at most this often per second, so that a flood of writes does not hold up the fills. */
     private static final int MINOR_USES_PER_SECOND = 1000;
@@ -200,6 +200,11 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void countStaleRead() {
         uncountedStaleReads.incrementAndGet();
+    }
+
+    @Override
+    public CompletableFuture<?> flush() {
+        return barrier().completeOnTimeout(false, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<Boolean> barrier() {
@@ -442,9 +447,7 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void close() {
         // The next sidecar must not find copies whose changes have arrived here.
-        boolean unused = barrier()
-                .completeOnTimeout(false, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+        var unused = flush().join();
         reads.forEach(own -> own.loop().execute(own::close));
         changes.close();
         purges.close();

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.foreshard.configuration.KeyRuleEntry;
+import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
@@ -217,6 +219,8 @@ class ReadPathTest {
     private static final class Filled implements RegionalCache {
 
         private final ConcurrentLinkedQueue<Key> filled = new ConcurrentLinkedQueue<>();
+        private final CompletableFuture<Boolean> flushBegun = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> flushEnded = new CompletableFuture<>();
         private volatile @Nullable ItemCopy held;
 
         /** Done once, while it is asked. */
@@ -239,6 +243,12 @@ class ReadPathTest {
         }
 
         @Override
+        public CompletableFuture<?> flush() {
+            flushBegun.complete(true);
+            return flushEnded;
+        }
+
+        @Override
         public void purge(List<String> globs, Predicate<Key> forbidden) {}
 
         @Override
@@ -253,7 +263,7 @@ class ReadPathTest {
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
         });
         try (Homes silent = new Homes(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
-            WritePath writes = new WritePath(local, regional, silent, clock);
+            WritePath writes = new WritePath(local, regional, StaleBounds.NONE, silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
             assertThrows(
                     CompletionException.class,
@@ -261,5 +271,22 @@ class ReadPathTest {
         }
         assertNull(local.get(KEY));
         assertEquals(List.of(), List.copyOf(regional.filled));
+    }
+
+    @Test
+    void only_a_write_under_stale_if_error_waits_until_the_region_has_dropped_its_copy() throws Exception {
+        assertEquals(Tier.REMOTE_HOME, read());
+        StaleBounds bounds = StaleBounds.of(List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
+        WritePath writes = new WritePath(local, regional, bounds, homes, clock);
+        var covered = new WritePath.Change(KEY, new Mutation.Add(1));
+        var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
+        List<CompletableFuture<Written>> replies = writes.write(List.of(covered, other), writes.newSequence());
+
+        assertEquals(1, replies.get(1).get(60, TimeUnit.SECONDS).version());
+        CompletableFuture.anyOf(regional.flushBegun, replies.get(0)).get(60, TimeUnit.SECONDS);
+        assertEquals(List.of(), List.copyOf(regional.filled));
+        assertFalse(replies.get(0).isDone());
+        regional.flushEnded.complete(true);
+        assertEquals(1, replies.get(0).get(60, TimeUnit.SECONDS).version());
     }
 }
