@@ -81,14 +81,16 @@ final class KeyRuleAgreement {
         long patienceUntil = System.nanoTime() + PATIENCE_WITH_SIDECARS.toNanos();
         boolean mayStart = !etcdAnswers && mayStartWithoutEtcd();
         boolean hasJoined = false;
+        boolean awaitsSnapshots = false;
         while (!mayStart) {
             try {
                 hasJoined = hasJoined || tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
                 mayStart =
                         hasJoined && snapshots.replaceOtherThan(register.read().rules());
+                awaitsSnapshots = hasJoined && !mayStart;
             } catch (ControlPlaneException e) {
                 waiting.warn("sidecar.keyRules cannot be compared with those in etcd yet: {}", e.getMessage());
-                mayStart = mayStartWithoutEtcd();
+                mayStart = !awaitsSnapshots && mayStartWithoutEtcd();
             }
             if (!mayStart) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

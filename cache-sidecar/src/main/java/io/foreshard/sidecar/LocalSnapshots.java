@@ -101,20 +101,24 @@ final class LocalSnapshots {
             return;
         }
         Consumer<SnapshotLoan.Content> obey = snapshot -> {
-            policies.trustOnlyWhile(
-                    () -> follower.hasServersWord() || loans.values().stream().anyMatch(SnapshotLoan::isValid));
+            policies.trustOnlyWhile(() -> follower.hasServersWord() || (!follower.lacksPolicies() && hasValidLoan()));
             keyRules.compareWithSnapshot(snapshot.head());
             follower.assume(snapshot.policies());
         };
         if (follower.hasReadEtcd()) {
             // The sidecar signs a receipt, so it needs no loan. The snapshot only stands in for the topic.
+            policies.trustOnlyWhile(() -> !follower.lacksPolicies());
             forEachLoan(loan -> follower.assume(loan.read().policies()));
             return;
         }
         forEachLoan(loan -> loan.renew(obey));
         loans.forEach((partition, loan) -> supervisor.start(renewing(partition, () -> loan.renew(obey))
-                .when(() -> !follower.hasReadEtcd() || !follower.hasServersWord())));
+                .when(() -> !follower.hasEverSigned() || !follower.hasServersWord())));
         policies.awaitKnown(PATIENCE_WITH_SERVERS.minus(patience));
+    }
+
+    private boolean hasValidLoan() {
+        return loans.values().stream().anyMatch(SnapshotLoan::isValid);
     }
 
     private static Task renewing(PartitionId partition, Task.Round round) {

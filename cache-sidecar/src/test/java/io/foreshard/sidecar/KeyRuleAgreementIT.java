@@ -14,6 +14,7 @@ import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.PolicyRegister;
+import io.foreshard.controlplane.controls.SnapshotReceipts;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.keys.KeyRule;
@@ -101,6 +102,8 @@ class KeyRuleAgreementIT {
             world.send(Topic.PLACEMENT_POLICIES, PlacementPolicy.class, "ohio", onlyInAmerica("ohio"));
             try (SidecarProcess first = start(world, SESSIONS, "")) {
                 awaitSnapshot(world);
+                world.postgres.stop();
+                assertChangePassesStoppedStore(etcd);
                 world.postgres.restart();
                 awaitSnapshot(world);
             }
@@ -171,13 +174,30 @@ class KeyRuleAgreementIT {
                 .build();
     }
 
-    /** Does what the command does, which reaches the store and does not know of the sidecar. */
-    private static void setBehindItsBack(SidecarWorld world, EtcdClient etcd, PlacementPolicy policy)
-            throws InterruptedException {
+    /** In release 0.4, a stopped store did not keep a policy from being confirmed. */
+    private static void assertChangePassesStoppedStore(EtcdClient etcd) {
+        setInEtcd(etcd, onlyInAmerica("iowa"));
+        long revision = new PolicyRegister(etcd).revision();
+        Await.atMost(Duration.ofSeconds(60))
+                .until(
+                        "the receipt of the stopped store",
+                        () -> !new SnapshotReceipts(etcd)
+                                .of(SidecarWorld.EU_1)
+                                .orElseThrow()
+                                .holdsBack(revision));
+    }
+
+    private static void setInEtcd(EtcdClient etcd, PlacementPolicy policy) {
         PolicyRegister register = new PolicyRegister(etcd);
         PolicyRegister.Stored stored = register.read();
         PolicyVersion next = stored.versions().change(policy.getId(), PolicyJson.text(policy), Instant.now());
         var unused = register.store(stored, stored.versions().with(List.of(next)), true);
+    }
+
+    /** Does what the command does, which reaches the store and does not know of the sidecar. */
+    private static void setBehindItsBack(SidecarWorld world, EtcdClient etcd, PlacementPolicy policy)
+            throws InterruptedException {
+        setInEtcd(etcd, policy);
         try (var store = (AsyncPartitionStore) world.store(SidecarWorld.EU_1)) {
             assertTrue(new SnapshotWriter(etcd, world.configuration()).update(store, SnapshotWriter.IfAbsent.SKIP));
         }

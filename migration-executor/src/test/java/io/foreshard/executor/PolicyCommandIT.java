@@ -14,6 +14,7 @@ import io.foreshard.configuration.policies.PoliciesInForce;
 import io.foreshard.configuration.policies.PolicyJson;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
+import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.SessionLease;
 import io.foreshard.controlplane.controls.ListeningAddress;
@@ -371,16 +372,8 @@ class PolicyCommandIT {
                                     PolicyJson.parseAll(loan.read().policies()).get("late"))
                             .getCustomerPattern());
 
-            PolicyVersions newest = loan.read().policies();
             EtcdClient etcd = reached.etcd();
-            etcd.change(
-                    "lose a policy",
-                    List.of(),
-                    Ops.delete(etcd.keys().policyVersions() + "late"),
-                    Ops.delete(etcd.keys().policies() + "late"));
-            assertFalse(writer.update(store, SnapshotWriter.IfAbsent.SKIP));
-            assertEquals(newest, loan.read().policies(), "a snapshot never goes back");
-            assertEquals(newest, new PolicyRegister(etcd).read().versions());
+            assertSnapshotHidesNoLostPolicy(etcd, loan.read().policies());
 
             servers.ap.stop();
             try {
@@ -391,6 +384,21 @@ class PolicyCommandIT {
             } finally {
                 servers.ap.restart();
             }
+        }
+    }
+
+    /** A release up to 0.3 records only the name of a policy in etcd. */
+    private void assertSnapshotHidesNoLostPolicy(EtcdClient etcd, PolicyVersions snapshot) {
+        String name = etcd.keys().policies() + "gone";
+        etcd.change("name a policy", List.of(), Ops.put(name, Json.of("id", "gone")));
+        try (SessionLease lease = lease(etcd);
+                PolicyFollower follower = follower(etcd, lease, new ArrayList<>())) {
+            follower.assume(snapshot);
+            follower.followEtcd();
+            assertTrue(follower.lacksPolicies());
+            assertFalse(follower.hasSigned());
+        } finally {
+            etcd.change("remove the name", List.of(), Ops.delete(name));
         }
     }
 

@@ -4,10 +4,7 @@ import com.google.common.base.Throwables;
 import io.foreshard.controlplane.client.EtcdFailures;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresFailures;
-import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.List;
@@ -16,8 +13,6 @@ import java.util.stream.Stream;
 
 /** Separates a server that gave no answer in time, and may well be working, from one that is known to have failed. */
 public final class NoAnswer {
-
-    private static final int CONNECT_TIMEOUT_MILLIS = 1_000;
 
     private NoAnswer() {}
 
@@ -44,15 +39,5 @@ public final class NoAnswer {
     /** Our timeouts for connecting are shorter than that of the operating system, which would be a plain {@link ConnectException} too. */
     private static boolean isRefusal(Throwable cause) {
         return cause instanceof ConnectException && !isTimeout(cause);
-    }
-
-    /** Returns whether the host answers that nothing listens on the port. */
-    public static boolean refusesConnections(String host, int port) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);
-            return false;
-        } catch (IOException e) {
-            return isRefusal(e);
-        }
     }
 }

@@ -1,11 +1,14 @@
 package io.foreshard.partitions;
 
 import com.google.common.collect.Comparators;
+import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -198,6 +201,20 @@ public record PartitionOptions(
                 retryWindow,
                 Optional.of(newGate),
                 reachability);
+    }
+
+    /** Returns the servers that {@code host} names: one, or a primary and its standbys. */
+    public List<Endpoint> endpoints() {
+        return Arrays.stream(host.split(","))
+                .map(String::strip)
+                .map(this::endpoint)
+                .toList();
+    }
+
+    /** One of several hosts may have a port of its own; an IPv6 address has more colons than one. */
+    private Endpoint endpoint(String one) {
+        boolean hasPort = one.startsWith("[") ? one.contains("]:") : one.matches("[^:]+:[0-9]+");
+        return hasPort ? Endpoint.parse(one) : new Endpoint(one, port);
     }
 
     /** What messages call it: kind, host, port and database. */

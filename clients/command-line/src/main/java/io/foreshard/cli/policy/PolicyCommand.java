@@ -105,10 +105,10 @@ public final class PolicyCommand extends CommandGroup {
     @Command(
             name = "forget",
             description =
-                    "Stops waiting for the sidecars of a host that have ended without signing off. One that still runs counts again when it reaches etcd.")
+                    "Stops waiting for the sidecars of a host that have ended without signing off, or for a partition whose server has stopped. One that still runs counts again when it is back.")
     static final class Forget extends DeploymentCommand {
 
-        @Parameters(paramLabel = "HOST", description = "As policy set names it")
+        @Parameters(paramLabel = "HOST", description = "A host or a partition, as policy set names it")
         private String host = "";
 
         @Override
@@ -116,7 +116,8 @@ public final class PolicyCommand extends CommandGroup {
             try (Servers servers = deployment.servers()) {
                 List<String> forgotten = new PolicyConfirmation(servers).forget(host);
                 if (forgotten.isEmpty()) {
-                    throw new CommandFailure("no sidecar on '" + host + "' has lost contact with etcd");
+                    throw new CommandFailure("no sidecar on '" + host
+                            + "' has lost contact with etcd, and no such partition holds a change back");
                 }
                 forgotten.forEach(sidecar -> out().println("forgotten: " + VisibleText.of(sidecar)));
             }

@@ -12,8 +12,8 @@ import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.policy.AllowedHomes;
 import io.foreshard.core.policy.PolicySet;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.Servers;
+import io.foreshard.runtime.ClosedPorts;
 import io.foreshard.workflows.policies.PolicyFence;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,8 @@ public final class PolicyConfirmation {
 
     /** Waits until all obey the revision, and returns a line for each that does not in time. While no executor runs, it writes the fences itself. */
     public List<String> await(long revision, Duration timeout) throws InterruptedException {
-        return untilNone(() -> attempt(revision), timeout);
+        long helpFromNanos = System.nanoTime() + Math.min(CATCHING_UP.toNanos(), timeout.toNanos() / 2);
+        return untilNone(() -> attempt(revision, helpFromNanos), timeout);
     }
 
     @FunctionalInterface
@@ -59,23 +60,35 @@ public final class PolicyConfirmation {
         }
     }
 
-    private List<String> attempt(long revision) throws InterruptedException {
+    /** Executors get some time to write the snapshots first, because this host need not reach the stores. */
+    private List<String> missingSnapshots(long revision, long helpFromNanos) throws InterruptedException {
+        if (executorsIn(receipts.roll()).isEmpty()) {
+            snapshots.findUnrecorded();
+            return snapshots.write(revision);
+        }
+        return System.nanoTime() - helpFromNanos < 0 ? snapshots.missing(revision) : snapshots.write(revision);
+    }
+
+    private static List<Receipt> executorsIn(Roll roll) {
+        return roll.leased().stream()
+                .filter(receipt -> receipt.signer().isExecutor())
+                .toList();
+    }
+
+    /** The stores can take long, so the processes are asked after them. */
+    private List<String> attempt(long revision, long helpFromNanos) throws InterruptedException {
         try {
+            List<String> stores = missingSnapshots(revision, helpFromNanos);
             Roll roll = receipts.roll();
             roll.lapsed().stream().filter(PolicyConfirmation::hasEnded).forEach(receipts::forget);
             List<String> missing = new ArrayList<>(missingProcesses(roll, revision));
-            List<Receipt> executors = roll.leased().stream()
-                    .filter(receipt -> receipt.signer().isExecutor())
-                    .toList();
+            List<Receipt> executors = executorsIn(roll);
             List<PolicyFence> fences = fences();
             executors.forEach(executor -> missing.addAll(missingFences(executor, fences)));
             if (executors.isEmpty() && !fences.isEmpty()) {
                 missing.addAll(write(fences));
             }
-            if (executors.isEmpty()) {
-                snapshots.findUnrecorded();
-            }
-            missing.addAll(snapshots.write(revision));
+            missing.addAll(stores);
             return missing;
         } catch (ControlPlaneException e) {
             return List.of("what the processes obey is not known: " + e.getMessage());
@@ -124,7 +137,7 @@ public final class PolicyConfirmation {
     private static boolean hasEnded(Receipt receipt) {
         return receipt.signer()
                 .address()
-                .filter(at -> at.isOnThisHost() && NoAnswer.refusesConnections(at.bindAddress(), at.port()))
+                .filter(at -> at.isOnThisHost() && ClosedPorts.refusesConnections(at.bindAddress(), at.port()))
                 .isPresent();
     }
 

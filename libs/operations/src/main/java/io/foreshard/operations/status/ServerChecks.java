@@ -16,6 +16,7 @@ import io.foreshard.operations.NoAnswer;
 import io.foreshard.operations.OperationException;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.runtime.ClosedPorts;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.schemas.topics.TopicCreation;
@@ -76,7 +77,7 @@ public final class ServerChecks {
                         .bootstrapServersFrom(servers.from())
                         .split(",", -1))
                 .map(Endpoint::parse)
-                .allMatch(broker -> NoAnswer.refusesConnections(broker.host(), broker.port()));
+                .allMatch(broker -> ClosedPorts.refusesConnections(broker.host(), broker.port()));
     }
 
     public Set<String> topics() {

@@ -15,7 +15,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.postgresql.PGConnection;
@@ -290,9 +289,8 @@ public final class PostgresPool implements AutoCloseable {
     static HikariConfig configuration(PartitionOptions options) {
         HikariConfig config = new HikariConfig();
         config.setPoolName("partition-" + options.id());
-        List<String> hosts = Arrays.stream(options.host().split(","))
-                .map(host -> withPort(host.strip(), options.port()))
-                .toList();
+        List<String> hosts =
+                options.endpoints().stream().map(Endpoint::toString).toList();
         config.setJdbcUrl("jdbc:postgresql://" + String.join(",", hosts) + "/"
                 + URLEncoder.encode(options.database(), StandardCharsets.UTF_8));
         config.setMaximumPoolSize(options.maximumConnections());
@@ -343,12 +341,6 @@ public final class PostgresPool implements AutoCloseable {
             tls.certificateFile().ifPresent(file -> config.addDataSourceProperty("sslcert", file));
             tls.keyFile().ifPresent(file -> config.addDataSourceProperty("sslkey", file));
         }
-    }
-
-    /** One of several hosts may have a port of its own; an IPv6 address has more colons than one. */
-    private static String withPort(String host, int port) {
-        boolean hasPort = host.startsWith("[") ? host.contains("]:") : host.matches("[^:]+:[0-9]+");
-        return hasPort ? host : new Endpoint(host, port).toString();
     }
 
     /** The driver counts in whole seconds, and 0 would mean no limit. */

@@ -63,6 +63,7 @@ public final class PolicyFollower implements AutoCloseable {
     private volatile @Nullable Set<OperatorPolicy> applied;
     private volatile @Nullable Receipt signed;
     private volatile boolean hasServersWord;
+    private volatile boolean lacksPolicies;
     private volatile LongUnaryOperator revisionInStores = LongUnaryOperator.identity();
     private long signedForStores;
 
@@ -123,12 +124,23 @@ public final class PolicyFollower implements AutoCloseable {
         if (fromSnapshots == null || !snapshot.newerThan(fromSnapshots).isEmpty()) {
             fromSnapshots = fromSnapshots == null ? snapshot : fromSnapshots.with(snapshot);
             apply();
+            noteLacking();
         }
     }
 
     /** Returns whether the policies that were applied include all those of etcd or of the topic, so that they do not rest on a snapshot alone. */
     public boolean hasServersWord() {
         return hasServersWord;
+    }
+
+    /** Returns whether etcd names a policy that neither a server nor a snapshot has given since the start. */
+    public boolean lacksPolicies() {
+        return lacksPolicies;
+    }
+
+    /** Returns whether changes wait for this process, which they do from its first receipt on. */
+    public boolean hasEverSigned() {
+        return signed != null;
     }
 
     public boolean hasReadEtcd() {
@@ -172,7 +184,7 @@ public final class PolicyFollower implements AutoCloseable {
     private void sign() {
         Set<OperatorPolicy> policies = applied;
         OptionalLong leaseId = lease.id();
-        if (policies == null || leaseId.isEmpty()) {
+        if (policies == null || lacksPolicies || leaseId.isEmpty()) {
             return;
         }
         Receipt receipt = new Receipt(signer, leaseId.getAsLong(), stored.revision(), listener.fencesWith(policies));
@@ -259,11 +271,26 @@ public final class PolicyFollower implements AutoCloseable {
         hasServersWord = hasServersWord
                 || ((stored.complete() || withTopic == Contact.READ)
                         && known.unknownOf(stored.names()).isEmpty());
+        noteLacking();
+    }
+
+    private void noteLacking() {
+        List<String> lost = hasServersWord ? List.of() : newest().unknownOf(stored.names());
+        lacksPolicies = !lost.isEmpty();
+        if (lacksPolicies && withTopic == Contact.READ) {
+            losses.warn(
+                    "policies {} were set and are neither in etcd nor in the topic, so nothing is created or moved; run"
+                            + " 'foreshard policy set' or 'policy remove' for each of them",
+                    lost);
+        }
+    }
+
+    private PolicyVersions newest() {
+        return fromSnapshots == null ? known : known.with(fromSnapshots);
     }
 
     private void apply() {
-        PolicyVersions newest = fromSnapshots == null ? known : known.with(fromSnapshots);
-        Set<OperatorPolicy> policies = PolicyJson.parseAll(newest).values().stream()
+        Set<OperatorPolicy> policies = PolicyJson.parseAll(newest()).values().stream()
                 .map(PoliciesInForce::toPolicy)
                 .collect(Collectors.toUnmodifiableSet());
         if (!policies.equals(applied)) {
@@ -277,17 +304,10 @@ public final class PolicyFollower implements AutoCloseable {
         if (withEtcd == Contact.UNTRIED || withTopic == Contact.UNTRIED) {
             return false;
         }
-        List<String> lost = known.unknownOf(stored.names());
-        if (!lost.isEmpty() && withTopic == Contact.READ) {
-            losses.warn(
-                    "policies {} were set and are neither in etcd nor in the topic, so nothing is created or moved; run"
-                            + " 'foreshard policy set' or 'policy remove' for each of them",
-                    lost);
-        }
         boolean answered = signer.isExecutor()
                 ? withEtcd == Contact.READ && withTopic == Contact.READ
                 : stored.complete() || withTopic == Contact.READ;
-        return answered && lost.isEmpty();
+        return answered && known.unknownOf(stored.names()).isEmpty();
     }
 
     /** The process must have stopped taking requests, since later changes do not wait for it. */

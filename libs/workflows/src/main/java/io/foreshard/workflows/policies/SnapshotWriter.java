@@ -10,13 +10,10 @@ import io.foreshard.controlplane.controls.SnapshotReceipts;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.recovery.StoreRegister;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.recovery.SnapshotReceipt;
-import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.SnapshotSlot;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.workflows.recovery.Examination;
 import java.time.Duration;
@@ -26,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -117,6 +115,7 @@ public final class SnapshotWriter {
     public boolean update(AsyncPartitionStore store, IfAbsent ifAbsent) throws InterruptedException {
         Examination examination = Examination.of(etcd, Objects.requireNonNull(partitions.get(store.id())), store);
         if (!SnapshotHead.canBeKeptBy(examination.proof())) {
+            requireNoReceipt(store.id());
             return true;
         }
         Optional<SnapshotHead> head = store.stamps().snapshot().head();
@@ -132,6 +131,15 @@ public final class SnapshotWriter {
                         policies,
                         store.stamps(),
                         new Seen(store.id(), examination.proof().server(), head));
+    }
+
+    private void requireNoReceipt(PartitionId partition) {
+        if (receipts.of(partition).isPresent()) {
+            throw new StoreException(
+                    StoreException.Code.BROKEN,
+                    "partition " + partition + " has had a snapshot, and is now empty or hides INFO",
+                    null);
+        }
     }
 
     private Encoded readPolicies() {
@@ -159,13 +167,19 @@ public final class SnapshotWriter {
         boolean isCurrent = seen.head().filter(next::saysTheSameAs).isPresent()
                 && meanwhile.keyRules().isPresent();
         boolean isRecorded = isCurrent && recorded.equals(Optional.of(meanwhile));
+        if (recorded.isEmpty()) {
+            store.snapshot()
+                    .lend(Duration.ZERO); // A read-only store fails here, and gets no receipt that it cannot earn.
+        }
         if (!isRecorded && !receipts.sign(meanwhile, revision, rules.revision())) {
             return false;
         }
         if (seen.mayHaveForgottenLoan(recorded)) {
             store.snapshot().lend(SnapshotLoan.PERIOD);
         }
-        if (!isCurrent && !replace(policies, store.snapshot(), seen, next)) {
+        if (!isCurrent
+                && !store.snapshot()
+                        .replace(seen.head(), next, policies.body().get().bytes())) {
             return false;
         }
         return meanwhile.equals(earned)
@@ -182,27 +196,25 @@ public final class SnapshotWriter {
         return true;
     }
 
-    /** A store has newer versions than etcd only if that was restored. etcd then gets them first, as it would from a running process. */
-    private boolean replace(Encoded policies, SnapshotSlot slot, Seen seen, SnapshotHead next) {
-        PolicyVersions held = seen.head()
-                .filter(head -> !head.policies().equals(next.policies()))
-                .flatMap(slot::body)
-                .map(body -> versionsUnlessDamaged(seen.partition(), body))
-                .orElse(PolicyVersions.NONE);
-        if (held.newerThan(policies.stored().versions()).isEmpty()) {
-            return slot.replace(seen.head(), next, policies.body().get().bytes());
-        }
-        LOG.warn("etcd lacks policies that partition {} has, and gets them from there", seen.partition());
-        offer(register.store(policies.stored(), held, policies.stored().complete()));
-        return false;
-    }
-
-    private static PolicyVersions versionsUnlessDamaged(PartitionId partition, Bytes body) {
-        try {
-            return SnapshotBody.versionsIn(body);
-        } catch (StoreException e) {
-            LOG.warn("the snapshot in partition {} is damaged, and is replaced", partition, e);
-            return PolicyVersions.NONE;
+    /**
+     * Lets changes pass a store whose server has stopped. That comes back as another incarnation, so any snapshot for which it vouches is written later than
+     * this call has read etcd. The last loan of the stopped server is waited for.
+     */
+    void releaseIfStopped(PartitionId partition, BooleanSupplier isStopped) throws InterruptedException {
+        long revision = register.revision();
+        KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
+        boolean isBehind = receipts.of(partition)
+                .filter(receipt -> receipt.holdsBack(revision))
+                .isPresent();
+        if (isBehind && isStopped.getAsBoolean()) {
+            TimeUnit.MILLISECONDS.sleep(SnapshotLoan.PERIOD.toMillis());
+            var receipt = new SnapshotReceipt(
+                    partition, revision, Optional.of(rules.rules().fingerprint()));
+            if (receipts.sign(receipt, revision, rules.revision())) {
+                LOG.warn(
+                        "partition {} has stopped, so the change of the policies does not wait for its snapshot",
+                        partition);
+            }
         }
     }
 }
