@@ -2,6 +2,8 @@ package io.foreshard.sidecar;
 
 import static java.util.Objects.requireNonNull;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.foreshard.controlplane.shardmap.Located;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.Home;
@@ -41,10 +43,17 @@ final class EtcdHomeMap implements HomeMap {
     /** After this time without contact, requests do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
+    private static final int MAX_REDIRECTS = 10_000;
+
     private final ShardMapReader reader;
     private final Map<PartitionId, StoreClaims> stores;
     private final Set<PartitionId> nearby;
     private final Set<PartitionId> askedAtOnce;
+    private final Cache<ItemId, Home> redirects = Caffeine.newBuilder()
+            .maximumSize(MAX_REDIRECTS)
+            .expireAfterWrite(StoreClaims.MAX_AGE)
+            .executor(Runnable::run)
+            .build();
 
     /** @param controlPlane the regions of etcd */
     EtcdHomeMap(
@@ -83,14 +92,14 @@ final class EtcdHomeMap implements HomeMap {
             return unlessArrived(item, loaded.get(), StoreClaims.MAX_AGE);
         }
         CompletableFuture<Optional<Home>> mapped = readMap(item, 0);
-        Home guess = guess(item);
+        Home guess = lostHomeOrGuess(item);
         if (isOnlyCandidate(guess.partition())) {
             return CompletableFuture.completedFuture(guess);
         }
         CompletableFuture<Optional<Home>> claimed = claimed(nearby, item, StoreClaims.MAX_AGE)
                 .thenApply(home -> home.or(() -> Optional.of(guess).filter(this::isAskedAtOnce)));
         return FirstAnswer.of(List.of(FirstAnswer.within(PATIENCE, mapped), claimed))
-                .thenApply(home -> home.orElseGet(() -> guess(item)));
+                .thenApply(home -> home.orElseGet(() -> lostHomeOrGuess(item)));
     }
 
     /** If the rule names the region's only store, the operation itself asks that store, and the map is loaded before the next one. */
@@ -111,7 +120,7 @@ final class EtcdHomeMap implements HomeMap {
                 .filter(home -> home.epoch() >= minEpoch)
                 .map(home -> unlessArrived(item, home, maxAge))
                 .orElseGet(() -> mappedOrNearby(item, readMap(item, minEpoch), maxAge)
-                        .thenApply(home -> home.orElseGet(() -> guess(item))));
+                        .thenApply(home -> home.orElseGet(() -> lostHomeOrGuess(item))));
     }
 
     @Override
@@ -210,6 +219,21 @@ final class EtcdHomeMap implements HomeMap {
 
     private Optional<Home> loaded(ItemId item) {
         return reader.peek(item).map(Located::home);
+    }
+
+    @Override
+    public void noteRedirect(ItemId item, Home named) {
+        if (store(named.partition()).isDown()) {
+            redirects.put(item, named);
+        }
+    }
+
+    /** Without the map, each request for a lost home would first visit the default partition, and hold up its connection for that round trip. */
+    private Home lostHomeOrGuess(ItemId item) {
+        return Optional.ofNullable(redirects.getIfPresent(item))
+                .filter(named ->
+                        store(named.partition()).isDown() && loaded(item).isEmpty())
+                .orElseGet(() -> guess(item));
     }
 
     /** A sidecar does not start without a rule. */

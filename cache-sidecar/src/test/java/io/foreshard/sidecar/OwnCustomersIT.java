@@ -5,6 +5,7 @@ import static io.foreshard.sidecar.SidecarWorld.EU_1;
 import static io.foreshard.sidecar.SidecarWorld.US_1;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.ForeshardConfiguration;
@@ -30,6 +31,7 @@ import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.tables.TableGroupInstallation;
 import io.foreshard.runtime.Resources;
 import io.foreshard.servers.RedisServer;
+import io.foreshard.sidecar.items.Homes;
 import io.foreshard.workflows.homes.CustomerAssignments;
 import java.io.IOException;
 import java.sql.Connection;
@@ -275,6 +277,20 @@ class OwnCustomersIT {
         assertError("TRYAGAIN", late.call("FORESHARD.HOME", "gus:x"));
         assertError("UNAVAILABLE", late.call("INCR", "gus:x"));
         assertError("ERR", late.call("FORESHARD.SERVER", "eu-2", restarted));
+    }
+
+    /** Without the redirect, the second read would wait until the silent default partition counts as down. */
+    @Test
+    @Order(9)
+    void only_the_first_request_for_a_lost_home_visits_the_default_partition() throws Exception {
+        Homes homes = sidecar.plane().homes();
+        world.usStore.resume();
+        euRedis.stop();
+        SidecarWorld.await("that only eu-2 is down", SOON, () -> homes.isDown(EU_2) && !homes.isDown(US_1));
+        assertError("UNAVAILABLE", client.call("GET", "gus:lost"));
+
+        world.usStore.pause();
+        assertTimeout(Duration.ofSeconds(2), () -> assertError("UNAVAILABLE", client.call("GET", "gus:lost")));
     }
 
     private static void assertServed(RawConnection to) throws IOException {

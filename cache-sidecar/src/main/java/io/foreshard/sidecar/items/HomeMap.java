@@ -45,4 +45,7 @@ public interface HomeMap {
     default CompletableFuture<Home> awaitHome(ItemId item, long minEpoch) {
         return new CompletableFuture<>();
     }
+
+    /** Takes the home that a store has named in a refusal. */
+    default void noteRedirect(ItemId item, Home named) {}
 }

@@ -245,6 +245,7 @@ public final class Homes implements AutoCloseable {
                     routing.whileMovingMillis(request.elapsedMillis()),
                     request.home().epoch() + 1);
         } else if (step instanceof Routing.Step.AskHome next) {
+            map.noteRedirect(request.key().item(), next.home());
             dispatch(request, next.home());
         } else if (step instanceof Routing.Step.AskMap next) {
             long minEpoch = request.home().epoch() + (next.pauseMillis() == 0 ? 1 : 0);
