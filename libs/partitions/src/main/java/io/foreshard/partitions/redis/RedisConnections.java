@@ -8,10 +8,13 @@ import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.tls.TlsSockets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLParameters;
 import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
 import redis.clients.jedis.Connection;
@@ -96,21 +99,29 @@ final class RedisConnections implements AutoCloseable {
         List<Call> calls =
                 arguments.stream().map(each -> new Call(script, each, false)).toList();
         List<Object> answers = withSecondAttempt(false, () -> pipeline(calls));
+        List<Call> unloaded = IntStream.range(0, calls.size())
+                .filter(i -> answers.get(i) instanceof JedisNoScriptException)
+                .mapToObj(calls::get)
+                .toList();
+        Iterator<Object> repeated = loadAndRun(unloaded).iterator();
         List<Object> result = new ArrayList<>(answers.size());
-        for (int i = 0; i < answers.size(); i++) {
-            result.add(answerOrFailure(calls.get(i), answers.get(i)));
+        for (Object first : answers) {
+            Object answer = first instanceof JedisNoScriptException ? repeated.next() : first;
+            result.add(
+                    answer instanceof JedisDataException refused ? RedisFailures.of(options, false, refused) : answer);
         }
         return result;
     }
 
-    private Object answerOrFailure(Call call, Object answer) {
+    /** A server that has restarted knows no script. The first call brings its source along, so that all of them share one further round trip. */
+    private List<Object> loadAndRun(List<Call> calls) {
+        if (calls.isEmpty()) {
+            return List.of();
+        }
         try {
-            if (answer instanceof JedisNoScriptException) {
-                return run(call);
-            }
-            return answer instanceof JedisDataException refused ? RedisFailures.of(options, false, refused) : answer;
+            return withSecondAttempt(false, () -> pipeline(calls.subList(0, 1), calls.subList(1, calls.size())));
         } catch (StoreException e) {
-            return e;
+            return Collections.nCopies(calls.size(), e);
         }
     }
 
@@ -230,8 +241,14 @@ final class RedisConnections implements AutoCloseable {
 
     /** One packet there, one flush of the log, one packet back. */
     private List<Object> pipeline(List<Call> calls) {
+        return pipeline(List.of(), calls);
+    }
+
+    private List<Object> pipeline(List<Call> withSource, List<Call> byDigest) {
         try (Pipeline pipeline = client.pipelined()) {
-            calls.forEach(call ->
+            withSource.forEach(call ->
+                    pipeline.eval(call.script().source(), 0, call.arguments().toArray()));
+            byDigest.forEach(call ->
                     pipeline.evalsha(call.script().digest(), 0, call.arguments().toArray()));
             return requireFromPrimary(pipeline.syncAndReturnAll());
         }

@@ -21,6 +21,7 @@ import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.Manual;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
@@ -69,6 +70,27 @@ class RedisPartitionStoreIT extends PartitionStoreContractTest implements Snapsh
                 .withCredentials(Optional.of("foreshard"), Optional.of(new Secret("secret"))));
         store.initialize(RULE);
         return store;
+    }
+
+    /** An audit reads hundreds of customers right after a restart, and each read of the server's socket may be a round trip between regions. */
+    @Test
+    void a_server_without_the_script_gets_a_batch_again_as_a_whole() {
+        Map<String, Set<ItemId>> customers =
+                IntStream.range(0, 500).boxed().collect(Collectors.toMap(n -> "nobody" + n, n -> Set.of()));
+        try (Jedis admin = new Jedis("127.0.0.1", thereServer.port())) {
+            admin.scriptFlush();
+            admin.configResetStat();
+
+            assertEquals(
+                    Map.of(),
+                    ((AsyncPartitionStore) there)
+                            .records(Optional.empty())
+                            .orElseThrow()
+                            .read(customers));
+
+            long reads = Long.parseLong(admin.info("stats").replaceAll("(?s).*total_reads_processed:(\\d+).*", "$1"));
+            assertTrue(reads < 100, reads + " reads");
+        }
     }
 
     private static RedisClient admin(RedisServer server) {
