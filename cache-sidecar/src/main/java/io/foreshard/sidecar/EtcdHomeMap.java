@@ -40,6 +40,9 @@ final class EtcdHomeMap implements HomeMap {
     /** Together with the wait for etcd, this stays below the three seconds that data sources give a sidecar. */
     private static final Duration PATIENCE_WITH_STORES = Duration.ofMillis(1_800);
 
+    /** While the default partition is down, giving up on a busy store of the region gains nothing. This is the default timeout of a request. */
+    private static final Duration PATIENCE_WITHOUT_GUESS = Duration.ofSeconds(5);
+
     /** After this time without contact, requests do not wait for etcd. */
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
@@ -96,10 +99,20 @@ final class EtcdHomeMap implements HomeMap {
         if (isOnlyCandidate(guess.partition())) {
             return CompletableFuture.completedFuture(guess);
         }
-        CompletableFuture<Optional<Home>> claimed = claimed(nearby, item, StoreClaims.MAX_AGE)
+        CompletableFuture<Optional<Home>> claimed = homeOf(
+                        claim(nearby, item, StoreClaims.MAX_AGE, patienceBefore(guess)))
                 .thenApply(home -> home.or(() -> Optional.of(guess).filter(this::isAskedAtOnce)));
         return FirstAnswer.of(List.of(FirstAnswer.within(PATIENCE, mapped), claimed))
                 .thenApply(home -> home.orElseGet(() -> lostHomeOrGuess(item)));
+    }
+
+    private Duration patienceBefore(Home guess) {
+        return isDown(guess) ? PATIENCE_WITHOUT_GUESS : PATIENCE_WITH_STORES;
+    }
+
+    private boolean isDown(Home home) {
+        StoreClaims store = stores.get(home.partition());
+        return store != null && store.isDown();
     }
 
     /** If the rule names the region's only store, the operation itself asks that store, and the map is loaded before the next one. */
@@ -161,11 +174,10 @@ final class EtcdHomeMap implements HomeMap {
 
     /** The watch may have been cut off just before it would have reported a move into this region. */
     private CompletableFuture<Home> unlessArrived(ItemId item, Home loaded, Duration maxAge) {
-        StoreClaims store = stores.get(loaded.partition());
-        boolean isInDoubt = (store != null && store.isDown())
+        boolean isInDoubt = isDown(loaded)
                 || (!nearby.contains(loaded.partition()) && !reader.staleness().isZero());
         return isInDoubt
-                ? claim(nearby, item, maxAge)
+                ? claim(nearby, item, maxAge, PATIENCE_WITH_STORES)
                         .thenApply(
                                 claim -> claim.map(own -> own.orLater(loaded)).orElse(loaded))
                 : CompletableFuture.completedFuture(loaded);
@@ -190,12 +202,13 @@ final class EtcdHomeMap implements HomeMap {
     }
 
     private CompletableFuture<Optional<Home>> claimed(Set<PartitionId> asked, ItemId item, Duration maxAge) {
-        return homeOf(claim(asked, item, maxAge));
+        return homeOf(claim(asked, item, maxAge, PATIENCE_WITH_STORES));
     }
 
-    private CompletableFuture<Optional<HomeClaim>> claim(Set<PartitionId> asked, ItemId item, Duration maxAge) {
+    private CompletableFuture<Optional<HomeClaim>> claim(
+            Set<PartitionId> asked, ItemId item, Duration maxAge, Duration patience) {
         return FirstAnswer.within(
-                PATIENCE_WITH_STORES,
+                patience,
                 FirstAnswer.of(asked.stream()
                         .map(id -> store(id).credible(item, maxAge))
                         .toList()));
@@ -223,7 +236,7 @@ final class EtcdHomeMap implements HomeMap {
 
     @Override
     public void noteRedirect(ItemId item, Home named) {
-        if (store(named.partition()).isDown()) {
+        if (isDown(named)) {
             redirects.put(item, named);
         }
     }
@@ -231,8 +244,7 @@ final class EtcdHomeMap implements HomeMap {
     /** Without the map, each request for a lost home would first visit the default partition, and hold up its connection for that round trip. */
     private Home lostHomeOrGuess(ItemId item) {
         return Optional.ofNullable(redirects.getIfPresent(item))
-                .filter(named ->
-                        store(named.partition()).isDown() && loaded(item).isEmpty())
+                .filter(named -> isDown(named) && loaded(item).isEmpty())
                 .orElseGet(() -> guess(item));
     }
 
