@@ -78,8 +78,8 @@ class RecoveryIT {
             deployment.await(
                     "the cause",
                     () -> customers
-                            .refusalOf(sidecar -> sidecar.get("reader:cart"))
-                            .matches("TRYAGAIN .* partition eu-pg has restarted and is read-only.*"));
+                            .refusalOf(sidecar -> sidecar.set("reader:other", "refused"))
+                            .matches("TRYAGAIN .* partition eu-pg (has restarted and )?is read-only.*"));
         } finally {
             deployment.sql(EU, "ALTER SYSTEM RESET default_transaction_read_only");
             deployment.sql(EU, "SELECT pg_reload_conf()");

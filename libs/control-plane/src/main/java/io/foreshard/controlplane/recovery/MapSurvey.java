@@ -5,25 +5,21 @@ import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.GetOption;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.Json;
 import io.foreshard.controlplane.client.Keys;
 import io.foreshard.controlplane.client.Ops;
 import io.foreshard.controlplane.client.PagedRange;
 import io.foreshard.controlplane.migrations.MigrationCodec;
-import io.foreshard.controlplane.shardmap.EpochBase;
 import io.foreshard.controlplane.shardmap.MapCodec;
 import io.foreshard.controlplane.shardmap.MapEntry;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.recovery.MapRecords;
-import io.foreshard.runtime.CurrentTask;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +27,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,9 +41,7 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
     /** By default etcd takes 128 operations in a transaction, and a customer needs seven. */
     private static final int CUSTOMERS_PER_TRANSACTION = 18;
 
-    private static final int MIN_BUCKETS_PER_TRANSACTION = 32;
-    private static final int MAX_BUCKETS_PER_TRANSACTION = 126;
-    private static final int KEYS_PER_PAGE = 200;
+    private static final int CUSTOMERS_PER_PAGE = 200;
 
     /** Returns everything of each customer, read at one revision. */
     public List<MapRecords> read(Collection<String> customers) {
@@ -163,74 +155,11 @@ public record MapSurvey(EtcdClient client, DefaultRule rule, Optional<String> gr
      * @param pages gets some hundred customers at a time; one may be on several pages
      */
     public void changedSince(long epoch, Consumer<Set<String>> pages) {
-        changedSince(epoch, KEYS_PER_PAGE, () -> true, pages);
+        new ChangedCustomers(client, List.of(this), CUSTOMERS_PER_PAGE)
+                .since(epoch, () -> true, (survey, page) -> pages.accept(page));
     }
 
-    /**
-     * As {@link #changedSince(long, Consumer)}, with pages of about this many customers.
-     *
-     * @param shouldContinue is asked before each transaction, and ends the listing by returning false
-     */
-    public void changedSince(long epoch, int pageSize, BooleanSupplier shouldContinue, Consumer<Set<String>> pages) {
-        long revision = Math.max(0, epoch - EpochBase.read(client).value());
-        List<PagedRange> open = new ArrayList<>(IntStream.range(0, Keys.BUCKETS)
-                .mapToObj(bucket -> PagedRange.of(keys().mapBucket(bucket), 0))
-                .toList());
-        Set<String> customers = new HashSet<>();
-        long largestBucket = 0;
-        int buckets = MIN_BUCKETS_PER_TRANSACTION;
-        while (!open.isEmpty() && shouldContinue.getAsBoolean()) {
-            for (GetResponse page : readNext(open, buckets, revision)) {
-                largestBucket = Math.max(largestBucket, page.getCount());
-                page.getKvs()
-                        .forEach(
-                                stored -> customerOf(Keys.text(stored.getKey())).ifPresent(customers::add));
-                if (customers.size() >= pageSize) {
-                    pages.accept(Set.copyOf(customers));
-                    customers.clear();
-                }
-            }
-            buckets = bucketsPerTransaction(largestBucket);
-        }
-        pages.accept(customers);
-    }
-
-    /** The time for a small map consists of round trips, so its buckets share fewer transactions. Those of a large map would keep etcd busy for too long. */
-    private static int bucketsPerTransaction(long keysPerBucket) {
-        long fitting = (long) MIN_BUCKETS_PER_TRANSACTION * KEYS_PER_PAGE / Math.max(1, keysPerBucket);
-        return (int) Math.max(MIN_BUCKETS_PER_TRANSACTION, Math.min(MAX_BUCKETS_PER_TRANSACTION, fitting));
-    }
-
-    /** Reads a page of each of the first ranges, and replaces them in the list by what remains of them. */
-    private List<GetResponse> readNext(List<PagedRange> open, int ranges, long revision) {
-        List<PagedRange> batch = List.copyOf(open.subList(0, Math.min(open.size(), ranges)));
-        open.subList(0, batch.size()).clear();
-        List<Op> reads =
-                batch.stream().map(range -> changedKeys(range, revision)).toList();
-        List<GetResponse> answers = client.await(client.readAll("the changes of the shard map", reads))
-                .getGetResponses();
-        CurrentTask.reportProgress();
-        for (int i = 0; i < batch.size(); i++) {
-            if (answers.get(i).isMore()) {
-                open.add(batch.get(i).after(answers.get(i)));
-            }
-        }
-        return answers;
-    }
-
-    /** Each page is read at the present revision, since etcd may compact an earlier one during a long survey. */
-    private static Op changedKeys(PagedRange range, long revision) {
-        return Op.get(
-                range.from(),
-                GetOption.builder()
-                        .withRange(range.end())
-                        .withMinModRevision(revision)
-                        .withKeysOnly(true)
-                        .withLimit(KEYS_PER_PAGE)
-                        .build());
-    }
-
-    private Optional<String> customerOf(String key) {
+    Optional<String> customerOf(String key) {
         String scoped = Keys.afterBucket(key, keys().map());
         String name = scoped.substring("i/".length());
         return scoped.startsWith("i/")

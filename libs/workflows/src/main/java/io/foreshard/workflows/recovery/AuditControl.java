@@ -8,4 +8,12 @@ interface AuditControl {
 
     /** Is called when the store is shown to have gone back, before that is recorded or corrected. */
     void onSetback();
+
+    /** Returns whether clients wait for a store that may serve them once the changes since its stamp are audited. Those then come first. */
+    default boolean mayOpenEarly() {
+        return false;
+    }
+
+    /** Is called after those changes. An earlier move can lack only its last steps, without which the store refuses the item. */
+    default void onAuditedSinceStamp() {}
 }

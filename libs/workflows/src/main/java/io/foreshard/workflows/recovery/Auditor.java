@@ -1,8 +1,11 @@
 package io.foreshard.workflows.recovery;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.migrations.MigrationRecords;
+import io.foreshard.controlplane.recovery.ChangedCustomers;
 import io.foreshard.controlplane.recovery.MapSurvey;
 import io.foreshard.controlplane.recovery.Setbacks;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -22,6 +25,7 @@ import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.OwnerRecords;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,28 +94,34 @@ public final class Auditor {
         DefaultRule held = store.heldRule().orElse(ofEtcd);
         // A new rule makes the store the home of customers whose entries are older than its stamp.
         boolean lacksRule = held.epoch() < ofEtcd.epoch();
+        Map<MapSurvey, OwnerRecords> surveys = new LinkedHashMap<>();
         for (MapSurvey survey : MapSurvey.all(etcd, lacksRule ? ofEtcd : held)) {
-            if (!control.shouldContinue()) {
-                break;
-            }
-            store.records(survey.group()).ifPresent(records -> {
-                if (corrects) {
-                    abortUndecided(survey, records);
-                }
-                survey.changedSince(
-                        lacksRule ? 0 : examination.proof().epoch() - OVERLAP,
-                        PAGE,
-                        control::shouldContinue,
-                        page -> audit(survey, records, page));
-            });
+            store.records(survey.group()).ifPresent(records -> surveys.put(survey, records));
         }
+        if (corrects && control.shouldContinue()) {
+            List<StoredRecord> migrations = new MigrationRecords(etcd).list().records();
+            surveys.forEach((survey, records) -> abortUndecided(migrations, survey, records));
+        }
+        if (!lacksRule && control.mayOpenEarly()) {
+            auditSince(examination.proof().epoch(), surveys);
+            control.onAuditedSinceStamp();
+        }
+        auditSince(lacksRule ? 0 : examination.proof().epoch() - OVERLAP, surveys);
         return findings;
     }
 
+    private void auditSince(long epoch, Map<MapSurvey, OwnerRecords> surveys) {
+        new ChangedCustomers(etcd, List.copyOf(surveys.keySet()), PAGE)
+                .since(
+                        epoch,
+                        control::shouldContinue,
+                        (survey, page) -> audit(survey, requireNonNull(surveys.get(survey)), page));
+    }
+
     /** A higher claim stops the migration's executor, and any executor then completes the abort. */
-    private void abortUndecided(MapSurvey survey, OwnerRecords records) {
+    private void abortUndecided(List<StoredRecord> all, MapSurvey survey, OwnerRecords records) {
         MigrationRecords migrations = new MigrationRecords(etcd);
-        List<StoredRecord> undecided = migrations.list().records().stream()
+        List<StoredRecord> undecided = all.stream()
                 .filter(stored ->
                         survey.covers(stored.record().item()) && StoreAudit.mayHaveReached(stored.record(), store.id()))
                 .toList();

@@ -89,7 +89,7 @@ public final class StoreGuard implements AutoCloseable {
     }
 
     /**
-     * Keeps a store that was admitted without etcd open during its audit, until it is shown to have gone back. This is for a process that serves clients. One
+     * Keeps a store open during its audit if it was admitted without etcd, or has all moves since its stamp, until it is shown to have gone back. This is for a process that serves clients. One
      * that moves or deletes data on the word of a store has to wait for the audit.
      */
     public void serveDuringAudit() {
@@ -149,13 +149,13 @@ public final class StoreGuard implements AutoCloseable {
                 throw e;
             }
             etcdFailures = 0;
-            decide(examination.trust().needsAudit() ? audited(examination) : examination, changes);
+            decide(examination.trust().needsAudit() ? audited(examination, changes) : examination, changes);
         });
     }
 
-    private Examination audited(Examination before) {
+    private Examination audited(Examination before, long changes) {
         trust = before.trust();
-        Audit audit = new Audit(new RunningAudit(before.proof(), before.trust()));
+        Audit audit = new Audit(new RunningAudit(before.proof(), before.trust()), changes);
         closeUnlessAllowed(audit.running);
         try {
             fence(before, audit);
@@ -187,10 +187,12 @@ public final class StoreGuard implements AutoCloseable {
     /** Watches what other processes find while this one audits. Belongs to the auditing thread. */
     private final class Audit implements AuditControl {
         private final RunningAudit running;
+        private final long changesBefore;
         private boolean isSuperseded;
 
-        Audit(RunningAudit running) {
+        Audit(RunningAudit running, long changesBefore) {
             this.running = running;
+            this.changesBefore = changesBefore;
         }
 
         @Override
@@ -205,6 +207,22 @@ public final class StoreGuard implements AutoCloseable {
         @Override
         public void onSetback() {
             closeUnlessAllowed(running.afterSetback());
+        }
+
+        @Override
+        public boolean mayOpenEarly() {
+            return servesDuringAudit
+                    && !hasGoneBack
+                    && !isSuperseded
+                    && gate.closed().isPresent()
+                    && gate.isPlausible(running.proof());
+        }
+
+        @Override
+        public void onAuditedSinceStamp() {
+            if (mayOpenEarly() && !examiner.isSetbackNoted()) {
+                gate.admit(running.proof(), changesBefore);
+            }
         }
     }
 

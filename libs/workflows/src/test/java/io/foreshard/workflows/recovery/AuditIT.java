@@ -186,25 +186,40 @@ class AuditIT {
     }
 
     @Test
-    void aServedStoreStaysOpenUnlessItHasMissedAMove() {
-        assertEquals(List.of("open"), gateDuringAudit());
+    void aSidecarServesTheStoreDuringItsAuditUnlessItHasMissedAMove() {
+        assertEquals(List.of("open"), gateDuringAudit(Start.ADMITTED));
+        restartTheStore();
+        assertEquals(List.of("closed", "open"), gateDuringAudit(Start.CLOSED));
 
         new ShardMap(etcd)
                 .add(List.of(new ItemId("left", "visits")), new Home(new PartitionId("us-1"), home.epoch() + 1));
         restartTheStore();
 
-        assertEquals(List.of("open", "closed after the finding"), gateDuringAudit());
+        assertEquals(List.of("open", "closed after the finding"), gateDuringAudit(Start.ADMITTED));
+
+        new ShardMap(etcd)
+                .add(List.of(new ItemId("gone", "visits")), new Home(new PartitionId("us-1"), home.epoch() + 1));
+        restartTheStore();
+        assertEquals(List.of("closed after the finding"), gateDuringAudit(Start.CLOSED));
     }
 
-    /** Admits the store as a guard does without etcd, and returns the different states of the gate at the steps of the audit. */
-    private List<String> gateDuringAudit() {
+    /** A guard admits a restarted store only while etcd is away. */
+    private enum Start {
+        ADMITTED,
+        CLOSED
+    }
+
+    /** Returns the different states of the gate at the steps of the audit. */
+    private List<String> gateDuringAudit(Start start) {
         List<String> states = new ArrayList<>();
         AtomicReference<StoreGate> gate = new AtomicReference<>();
         try (StoreGuard guard = guard(step -> states.add(describe(requireNonNull(gate.get()))));
                 AsyncPartitionStore ungated = PartitionStores.open(options)) {
             StoreGate ofGuard = guard.options().gate().orElseThrow();
             gate.set(ofGuard);
-            ofGuard.admit(ungated.stamps().prove(), ofGuard.changes());
+            if (start == Start.ADMITTED) {
+                ofGuard.admit(ungated.stamps().prove(), ofGuard.changes());
+            }
             guard.serveDuringAudit();
             guard.runRound();
             assertTrue(acceptsWrite(guard));
