@@ -101,7 +101,7 @@ final class LocalSnapshots {
             return;
         }
         Consumer<SnapshotLoan.Content> obey = snapshot -> {
-            policies.trustOnlyWhile(() -> follower.hasServersWord() || (!follower.lacksPolicies() && hasValidLoan()));
+            policies.trustOnlyWhile(() -> !follower.lacksPolicies() && (follower.hasServersWord() || hasValidLoan()));
             keyRules.compareWithSnapshot(snapshot.head());
             follower.assume(snapshot.policies());
         };

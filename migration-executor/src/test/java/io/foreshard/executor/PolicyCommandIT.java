@@ -394,6 +394,7 @@ class PolicyCommandIT {
         try (SessionLease lease = lease(etcd);
                 PolicyFollower follower = follower(etcd, lease, new ArrayList<>())) {
             follower.assume(snapshot);
+            follower.followTopic();
             follower.followEtcd();
             assertTrue(follower.lacksPolicies());
             assertFalse(follower.hasSigned());

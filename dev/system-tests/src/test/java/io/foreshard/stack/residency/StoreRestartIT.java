@@ -160,6 +160,7 @@ class StoreRestartIT {
         process.add(new LatencyProxy(
                 List.of(new LinkSpec("eu>etcd", "eu", "us", port, etcdServer.port(), roundTripMillis))));
         StoreGuard guard = process.add(new StoreGuard(partition, options, process.add(connect(port))));
+        guard.serveDuringAudit();
         guard.start(new Supervisor(process, Ticker.SYSTEM, List.of(StoreException.class)));
         guard.initialize(new ShardMap(etcd).rule().orElseThrow());
         AWAIT.until("the first write", () -> acceptsWrite(guard));

@@ -1,5 +1,6 @@
 package io.foreshard.controlplane.controls;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -57,7 +58,7 @@ class PauseKeysIT {
         long operators = keys.cancel(item, "m2", "by mistake");
 
         keys.endCancel(item, executors);
-        assertEquals("m2", keys.read().cancelled().get(item).migrationId());
+        assertEquals("m2", requireNonNull(keys.read().cancelled().get(item)).migrationId());
         keys.endCancel(item, operators);
         assertEquals(List.of(), stored());
     }

@@ -67,6 +67,9 @@ public final class PolicyFollower implements AutoCloseable {
     private volatile LongUnaryOperator revisionInStores = LongUnaryOperator.identity();
     private long signedForStores;
 
+    /** Whether the process has once known every policy that etcd names. A later name may precede its record in the topic. */
+    private boolean hasMatchedEtcd;
+
     /** These count until the servers have shown them too. They are not passed on, because their store may not have been compared with etcd. */
     private @Nullable PolicyVersions fromSnapshots;
 
@@ -275,7 +278,11 @@ public final class PolicyFollower implements AutoCloseable {
     }
 
     private void noteLacking() {
-        List<String> lost = hasServersWord ? List.of() : newest().unknownOf(stored.names());
+        hasMatchedEtcd = hasMatchedEtcd
+                || (hasServersWord
+                        && hasReadEtcd()
+                        && known.unknownOf(stored.names()).isEmpty());
+        List<String> lost = hasMatchedEtcd ? List.of() : newest().unknownOf(stored.names());
         lacksPolicies = !lost.isEmpty();
         if (lacksPolicies && withTopic == Contact.READ) {
             losses.warn(

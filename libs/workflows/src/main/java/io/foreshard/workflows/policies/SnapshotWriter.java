@@ -210,7 +210,7 @@ public final class SnapshotWriter {
             TimeUnit.MILLISECONDS.sleep(SnapshotLoan.PERIOD.toMillis());
             var receipt = new SnapshotReceipt(
                     partition, revision, Optional.of(rules.rules().fingerprint()));
-            if (receipts.sign(receipt, revision, rules.revision())) {
+            if (isStopped.getAsBoolean() && receipts.sign(receipt, revision, rules.revision())) {
                 LOG.warn(
                         "partition {} has stopped, so the change of the policies does not wait for its snapshot",
                         partition);
