@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -98,24 +99,22 @@ public final class Auditor {
         for (MapSurvey survey : MapSurvey.all(etcd, lacksRule ? ofEtcd : held)) {
             store.records(survey.group()).ifPresent(records -> surveys.put(survey, records));
         }
-        if (corrects && control.shouldContinue()) {
+        if (corrects) {
             List<StoredRecord> migrations = new MigrationRecords(etcd).list().records();
             surveys.forEach((survey, records) -> abortUndecided(migrations, survey, records));
         }
         if (!lacksRule && control.mayOpenEarly()) {
-            auditSince(examination.proof().epoch(), surveys);
+            // Asking the control costs a round trip to the store, for which clients would wait.
+            auditSince(examination.proof().epoch(), surveys, () -> true);
             control.onAuditedSinceStamp();
         }
-        auditSince(lacksRule ? 0 : examination.proof().epoch() - OVERLAP, surveys);
+        auditSince(lacksRule ? 0 : examination.proof().epoch() - OVERLAP, surveys, control::shouldContinue);
         return findings;
     }
 
-    private void auditSince(long epoch, Map<MapSurvey, OwnerRecords> surveys) {
+    private void auditSince(long epoch, Map<MapSurvey, OwnerRecords> surveys, BooleanSupplier shouldList) {
         new ChangedCustomers(etcd, List.copyOf(surveys.keySet()), PAGE)
-                .since(
-                        epoch,
-                        control::shouldContinue,
-                        (survey, page) -> audit(survey, requireNonNull(surveys.get(survey)), page));
+                .since(epoch, shouldList, (survey, page) -> audit(survey, requireNonNull(surveys.get(survey)), page));
     }
 
     /** A higher claim stops the migration's executor, and any executor then completes the abort. */

@@ -161,11 +161,11 @@ class AuditIT {
     }
 
     @Test
-    void twoThousandCustomersTakeEightSteps() {
+    void twoThousandCustomersTakeSevenSteps() {
         try (StoreGuard guard = guard(step -> {})) {
             guard.runRound();
 
-            assertEquals(1 + 3 + 4, steps, "the migrations, the buckets of the map, and pages of 500 customers");
+            assertEquals(3 + 4, steps, "the buckets of the map, and pages of 500 customers");
             assertTrue(acceptsWrite(guard));
         }
     }
