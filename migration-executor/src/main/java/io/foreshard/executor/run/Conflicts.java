@@ -14,7 +14,7 @@ import java.util.function.Function;
 /**
  * Judges a request for an item that has or had a migration. Thread-safe; nothing blocks.
  *
- * @param endCooldown ends the cooldown of a migration if this executor can, and answers whether it is over
+ * @param endCooldown ends the cooldown of a migration if this executor can, and answers whether the request should be tried again
  */
 record Conflicts(
         ControlPlane plane,

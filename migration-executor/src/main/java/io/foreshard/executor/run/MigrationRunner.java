@@ -320,15 +320,22 @@ public final class MigrationRunner implements AutoCloseable {
         return context.clock().instant().minus(context.settings().limits().cooldown());
     }
 
-    /** Another executor keeps a migration that it has not parked until the cooldown is over. */
+    /** Another executor keeps a migration that it has not parked until the cooldown is over. A request that holds the item's place here only delays it. */
     private CompletableFuture<Boolean> endCooldown(MigrationRecord cooling) {
         boolean isOver = !cooling.stateSince().isAfter(cooledIfSince());
-        return running.containsKey(cooling.item())
+        return runs(cooling)
                 ? CompletableFuture.completedFuture(isOver)
                 : plane.parked()
                         .read(List.of(cooling.item()))
                         .thenCompose(this::resume)
-                        .thenApply(resumed -> isOver || !resumed.isEmpty());
+                        .thenApply(resumed -> isOver || !resumed.isEmpty() || running.containsKey(cooling.item()));
+    }
+
+    private boolean runs(MigrationRecord record) {
+        return Optional.ofNullable(running.get(record.item()))
+                .flatMap(RunningMigration::migration)
+                .filter(at -> at.record().migrationId().equals(record.migrationId()))
+                .isPresent();
     }
 
     /**
