@@ -69,7 +69,9 @@ public final class PauseBenchmark extends BenchmarkCommand {
         try (TemporaryFolder folder = TemporaryFolder.create("pause");
                 LocalStack stack = LocalStack.start(options(folder.resolve("run")), Progress.SILENT)) {
             if (etcdPerRegion) {
-                new EtcdCluster(stack).elect(stack.names("etcd").get(0));
+                new EtcdCluster(stack)
+                        .elect("etcd-"
+                                + stack.configuration().controlPlaneRegions().get(0));
             }
             List<Move> moves = tour(stack, newCustomer(stack), progress).stream()
                     .skip(TOUR.length)
