@@ -22,6 +22,14 @@ public final class CurrentTask {
         }
     }
 
+    /** Reports that this round has found nothing to do, so that the task may {@link Task#idlingUpTo back off}. The round still counts as progress. */
+    public static void reportIdle() {
+        TaskProgress progress = PROGRESS.get();
+        if (progress != null) {
+            progress.foundNothing();
+        }
+    }
+
     /** Reports a failure that must not end the loop or the round. The caller logs it. */
     public static void reportFailure() {
         TaskProgress progress = PROGRESS.get();

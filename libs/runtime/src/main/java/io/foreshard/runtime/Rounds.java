@@ -1,6 +1,7 @@
 package io.foreshard.runtime;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ final class Rounds {
     private final TaskProgress progress;
     private volatile TaskState state = TaskState.WAITING;
 
+    private final AtomicLong idleInARow = new AtomicLong();
     private long failuresInARow;
     private long campaignDueNanos;
 
@@ -59,7 +61,7 @@ final class Rounds {
             CurrentTask.run(progress, () -> state = attempt());
             progress.returned();
             recoverUnlessFailing();
-            return task.interval;
+            return pauseAfterSuccess();
         } catch (RuntimeException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("the task was stopped during a call: " + e);
@@ -67,6 +69,19 @@ final class Rounds {
             fail(e);
             return task.backoff.after(failuresInARow);
         }
+    }
+
+    private Duration pauseAfterSuccess() {
+        if (!progress.wasIdle() || task.maxIdlePause.compareTo(task.interval) <= 0) {
+            idleInARow.set(0);
+            return task.interval;
+        }
+        return Backoff.doubling(task.interval, task.maxIdlePause).after(idleInARow.incrementAndGet());
+    }
+
+    /** Brings the interval back, and returns whether the task had backed off beyond it. Any thread may call it. */
+    boolean endIdleness() {
+        return idleInARow.get() > 0 && idleInARow.getAndSet(0) > 1;
     }
 
     private TaskState attempt() throws InterruptedException {
@@ -112,6 +127,7 @@ final class Rounds {
     private void fail(RuntimeException failure) {
         recoverUnlessFailing();
         failuresInARow++;
+        idleInARow.set(0);
         progress.threw(failure);
         if (isOutage.test(failure)) {
             outages.warn("task {}: {}: {}", task.name, task.consequence, failure.getMessage());

@@ -84,6 +84,13 @@ public final class RunningTask {
         }
     }
 
+    /** Makes a task that has backed off resume its interval. Unlike {@link #wake}, it does not hurry a busy task, so every request may call it. */
+    public void expectWork() {
+        if (rounds != null && rounds.endIdleness()) {
+            wake();
+        }
+    }
+
     /** Asks the task to end, and waits for that for at most this long. */
     public void stop(Duration patience) throws InterruptedException {
         stopped = true;

@@ -32,6 +32,7 @@ public final class Task {
 
     Runnable otherwise = () -> {};
     Backoff backoff;
+    Duration maxIdlePause;
     String consequence = DEFAULT_CONSEQUENCE;
 
     /** One round of the work. It may block, and it reports a failure by throwing. A round that may take minutes reports its progress to {@link CurrentTask}. */
@@ -44,6 +45,7 @@ public final class Task {
         this.name = name;
         this.interval = interval;
         this.round = round;
+        this.maxIdlePause = interval;
         this.backoff = Backoff.doubling(interval, interval.compareTo(MAX_PAUSE) > 0 ? interval : MAX_PAUSE);
     }
 
@@ -78,6 +80,15 @@ public final class Task {
     /** Runs this in place of a round while the precondition does not hold or another process leads. */
     public Task otherwise(Runnable otherwise) {
         this.otherwise = otherwise;
+        return this;
+    }
+
+    /**
+     * Lets the task back off while it finds nothing to do. With each further round that calls {@link CurrentTask#reportIdle}, the pause doubles, up to this
+     * limit. Any other round brings the interval back, and so does {@link RunningTask#expectWork}. A limit below the interval has no effect.
+     */
+    public Task idlingUpTo(Duration maxPause) {
+        this.maxIdlePause = maxPause;
         return this;
     }
 

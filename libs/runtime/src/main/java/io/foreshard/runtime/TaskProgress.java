@@ -14,6 +14,7 @@ final class TaskProgress {
     private boolean working;
     private boolean failing;
     private boolean failedInThisRound;
+    private boolean idleInThisRound;
     private boolean brokenOff;
     private @Nullable RuntimeException deferred;
     private long roundSinceNanos;
@@ -34,6 +35,7 @@ final class TaskProgress {
     synchronized void begin() {
         working = true;
         failedInThisRound = false;
+        idleInThisRound = false;
         deferred = null;
         activeAtNanos = ticker.nanos();
         roundSinceNanos = activeAtNanos;
@@ -47,6 +49,14 @@ final class TaskProgress {
         if (progressAtNanos - attemptSinceNanos >= recoveredAfter.toNanos()) {
             failing = false;
         }
+    }
+
+    synchronized void foundNothing() {
+        idleInThisRound = true;
+    }
+
+    synchronized boolean wasIdle() {
+        return idleInThisRound && !failing;
     }
 
     synchronized void failed() {

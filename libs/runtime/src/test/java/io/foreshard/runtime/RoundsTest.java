@@ -23,6 +23,7 @@ class RoundsTest {
     private Task.Round work = () -> worked++;
     private final Rounds rounds = new Rounds(
             Task.every("test", INTERVAL, () -> work.run())
+                    .idlingUpTo(Duration.ofSeconds(3))
                     .when(() -> able)
                     .electedBy(election)
                     .otherwise(() -> skipped++),
@@ -75,6 +76,29 @@ class RoundsTest {
             pauses.add(pause.toMillis());
         }
         return pauses;
+    }
+
+    @Test
+    void aTaskThatFindsNothingBacksOffUntilItFindsWork() throws InterruptedException {
+        work = CurrentTask::reportIdle;
+        assertEquals(List.of(250L, 500L, 1000L, 2000L, 3000L, 3000L), take(6));
+        take(1000);
+        assertEquals(TaskState.RUNNING, rounds.state());
+        assertEquals(Duration.ofSeconds(3), rounds.progress().sinceProgress());
+
+        work = () -> worked++;
+        assertEquals(List.of(250L, 250L), take(2));
+    }
+
+    @Test
+    void expectedWorkWakesOnlyATaskThatHasBackedOff() throws InterruptedException {
+        work = CurrentTask::reportIdle;
+        take(5);
+
+        assertTrue(rounds.endIdleness());
+        assertEquals(List.of(250L), take(1));
+        assertFalse(rounds.endIdleness());
+        assertEquals(List.of(250L, 500L), take(2));
     }
 
     @Test
