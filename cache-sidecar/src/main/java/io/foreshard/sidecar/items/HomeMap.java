@@ -13,6 +13,11 @@ public interface HomeMap {
     /** May be stale: the store refuses then. */
     CompletableFuture<Home> locate(ItemId item);
 
+    /** Returns the home if this process has loaded it, and asks no server. It may be stale. */
+    default Optional<Home> known(ItemId item) {
+        return Optional.empty();
+    }
+
     /** Read anew, unless a home of at least this epoch is known. */
     CompletableFuture<Home> refresh(ItemId item, long minEpoch);
 
