@@ -85,6 +85,22 @@ class SuccessiveMovesIT {
     }
 
     @Test
+    void repeated_sign_ups_are_refused_during_the_cooldown_and_make_no_other_move_fail() {
+        ItemId item = new ItemId("newcomer", "cart");
+        client.put(item, "one");
+        List<PartitionId> others = othersThanHomeOf(item);
+        var signUp = client.request(item, others.get(0)).setTrigger(RequestTrigger.POLICY);
+        awaitState(client.send(signUp.setId("sign-up-first").build()), MigrationState.COOLDOWN);
+
+        awaitState(client.send(signUp.setId("sign-up-second").build()), MigrationState.REFUSED);
+
+        String onward = client.send(client.request(item, others.get(1)).build());
+        IntStream.range(0, 20)
+                .forEach(n -> client.send(signUp.setId("sign-up-" + n).build()));
+        awaitState(onward, MigrationState.COMMITTED);
+    }
+
+    @Test
     void a_confident_move_to_a_third_partition_ends_a_probation() {
         ItemId item = new ItemId("surprise", "cart");
         client.put(item, "one");

@@ -32,7 +32,11 @@ record Conflicts(
             StoredRecord existing, MigrationRecord wanted, Optional<String> obstacle) {
         return switch (Conflict.of(existing.record(), wanted, obstacle.isPresent())) {
             case REPEATED -> CompletableFuture.completedFuture(StartResult.REPEATED);
-            case IN_PROGRESS -> CompletableFuture.completedFuture(StartResult.inProgress(existing));
+            case IN_PROGRESS ->
+                CompletableFuture.completedFuture(
+                        Conflict.waitsInVain(existing, wanted)
+                                ? overtakenBy(existing)
+                                : StartResult.inProgress(existing));
             case BLOCKED -> CompletableFuture.completedFuture(StartResult.blocked(existing, obstacle.orElseThrow()));
             case REPLACES -> replace(existing, wanted);
             case ENDS_COOLDOWN ->
@@ -44,13 +48,17 @@ record Conflicts(
 
     private CompletableFuture<StartResult> replace(StoredRecord existing, MigrationRecord wanted) {
         if (Conflict.isOutdated(existing, wanted)) {
-            return CompletableFuture.completedFuture(StartResult.mapChanged(
-                    "the item has moved to " + existing.record().target() + " at epoch " + existing.epoch()));
+            return CompletableFuture.completedFuture(overtakenBy(existing));
         }
         // The record stays until the reverse has its own: the request may still expire or be refused.
         return plane.parked()
                 .parkForReverse(existing)
                 .thenApply(givesWay -> givesWay ? StartResult.LATER : StartResult.inProgress(existing));
+    }
+
+    private static StartResult overtakenBy(StoredRecord cooling) {
+        return StartResult.mapChanged(
+                "the item has moved to " + cooling.record().target() + " at epoch " + cooling.epoch());
     }
 
     /** Why the record could not be created; a request that was fulfilled before is no refusal. */

@@ -74,16 +74,7 @@ public final class PolicyReceipts {
 
     /** Records the receipt if its revision is still the latest, and returns whether it was. So no change overlooks a process that is just joining. */
     public boolean sign(Receipt receipt) {
-        return sign(receipt, receipt.revision());
-    }
-
-    /**
-     * As {@link #sign(Receipt)}, while the snapshots in the stores may be behind.
-     *
-     * @param revisionInStores is what the commands of release 0.4 read, so that they wait for the stores without knowing of them
-     */
-    public boolean sign(Receipt receipt, long revisionInStores) {
-        ByteSequence value = encode(receipt, revisionInStores);
+        ByteSequence value = encode(receipt);
         List<Op> puts = new ArrayList<>();
         puts.add(Ops.putUnderLease(keys.policyReceipts() + Long.toHexString(receipt.lease()), value, receipt.lease()));
         receipt.signer().address().ifPresent(address -> puts.add(Ops.put(keyOf(address), value)));
@@ -141,12 +132,11 @@ public final class PolicyReceipts {
         return keys.sidecarReceipts() + address.host() + "/" + address.bindAddress() + "/" + address.port();
     }
 
-    private static ByteSequence encode(Receipt receipt, long revisionInStores) {
+    private static ByteSequence encode(Receipt receipt) {
         ObjectNode value = Json.object()
                 .put("name", receipt.signer().name())
                 .put("lease", receipt.lease())
-                .put("revision", revisionInStores)
-                .put("obeys", receipt.revision());
+                .put("revision", receipt.revision());
         ArrayNode fences = value.putArray("fences");
         receipt.fences().forEach(fences::add);
         receipt.signer()
@@ -168,7 +158,7 @@ public final class PolicyReceipts {
             return new Receipt(
                     new Signer(Json.text(node, "name"), address),
                     Json.number(node, "lease"),
-                    Json.number(node, node.has("obeys") ? "obeys" : "revision"),
+                    Json.number(node, "revision"),
                     fences);
         });
     }

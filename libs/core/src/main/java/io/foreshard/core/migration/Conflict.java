@@ -23,6 +23,13 @@ public enum Conflict {
         return wanted.sourceHome().epoch() < cooling.epoch();
     }
 
+    /** Returns whether a request that would wait for the end of this cooldown is certain to be refused then, as a repeated sign-up is. */
+    public static boolean waitsInVain(StoredRecord existing, MigrationRecord wanted) {
+        return Trigger.named(wanted.origin().trigger()).isMandatory()
+                && existing.record().state() == MigrationState.COOLDOWN
+                && isOutdated(existing, wanted);
+    }
+
     public static Conflict of(MigrationRecord existing, MigrationRecord wanted, boolean isCleanUpBlocked) {
         if (existing.migrationId().equals(wanted.migrationId())) {
             return REPEATED;
