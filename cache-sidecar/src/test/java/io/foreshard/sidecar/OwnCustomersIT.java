@@ -49,6 +49,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -88,7 +89,7 @@ class OwnCustomersIT {
             }
             new CustomerAssignments(etcd, STORES)
                     .assignNew(
-                            Map.of("ann", EU_1, "bob", EU_2, "eve", EU_1, "gus", EU_2, "ida", EU_2),
+                            Map.of("ann", EU_1, "bob", EU_2, "eve", EU_1, "gus", EU_2, "ida", EU_2, "joe", EU_2),
                             (customer, home) -> {});
         }
         sidecar = OPEN.add(new SidecarProcess(configuration, EU, InstantSource.system()));
@@ -214,6 +215,23 @@ class OwnCustomersIT {
         SidecarWorld.await(
                 "that us-1 is down", SOON, () -> sidecar.plane().homes().isDown(US_1));
         assertServed(client);
+    }
+
+    /** The pause outlasts the 1.8 s that a store gets while the default partition could answer instead. */
+    @Test
+    @Order(2)
+    @Tag("release")
+    void a_busy_store_of_the_region_is_waited_for_while_the_default_partition_is_down() throws Exception {
+        world.etcd.pause();
+        world.usStore.pause();
+        SidecarWorld.await("that us-1 is down", SOON, () -> {
+            client.call("GET", "seen:c");
+            return sidecar.plane().homes().isDown(US_1);
+        });
+        try (RawConnection admin = new RawConnection(euRedis.port())) {
+            assertEquals(OK, admin.call("CLIENT", "PAUSE", "2200"));
+        }
+        assertEquals("$-1\r\n", client.call("GET", "joe:x"));
     }
 
     @Test

@@ -120,4 +120,13 @@ final class Operator {
                 });
         return JSON.readTree(answer[0]);
     }
+
+    /** Sends traffic until {@code explain} gives this reason why the customer's first item stays. */
+    JsonNode awaitStay(String customer, String code, String words, Runnable traffic) throws Exception {
+        return explain(
+                customer,
+                traffic,
+                answer -> answer.at("/items/0/stay/code").asText().equals(code)
+                        && answer.at("/items/0/stay/text").asText().contains(words));
+    }
 }

@@ -154,7 +154,7 @@ class OperatorQuestionsIT {
         access("elena", HOME);
         awaitKnownToPlanner("elena");
         send("elena", FAR);
-        assertStays("elena", "PATIENCE", "a run of 1 is not enough", () -> {});
+        operator.awaitStay("elena", "PATIENCE", "a run of 1 is not enough", () -> {});
     }
 
     @Test
@@ -181,7 +181,7 @@ class OperatorQuestionsIT {
     @Test
     @Order(5)
     void whyDoesItNotMoveThoughThePlannerSeesTheDemand() throws Exception {
-        assertStays(
+        operator.awaitStay(
                 "bruno", "POLICY", "policy eu-only does not allow the data in us-east", () -> access("bruno", HOME));
         operator.run(0, "explain", "bruno");
 
@@ -190,12 +190,12 @@ class OperatorQuestionsIT {
         create("carla");
         IntStream.range(0, 10).forEach(unused -> access("carla", HOME)); // these keep its score below 1
         awaitKnownToPlanner("carla");
-        assertStays("carla", "SCORE", "below the threshold 1", () -> access("carla", FAR));
+        operator.awaitStay("carla", "SCORE", "below the threshold 1", () -> access("carla", FAR));
 
         create("dario");
         awaitKnownToPlanner("dario");
         operator.run(0, "migrate", "dario:cart", "--to", "eu-west", "--wait", "--by", "ana", "--reason", "ticket 4711");
-        JsonNode cooling = assertStays("dario", "COOLDOWN", "cools down", () -> access("dario", HOME));
+        JsonNode cooling = operator.awaitStay("dario", "COOLDOWN", "cools down", () -> access("dario", HOME));
         Instant movedAt = Instant.parse(cooling.at("/items/0/since").asText());
         long minutes = Duration.between(
                         movedAt, Instant.parse(cooling.at("/items/0/stay/until").asText()))
@@ -205,7 +205,7 @@ class OperatorQuestionsIT {
 
         operator.run(0, "drain", "eu-west-1", "--by", "ana", "--reason", "new disks");
         create("felix");
-        assertStays("felix", "NO_ROOM", "eu-west", () -> access("felix", FAR));
+        operator.awaitStay("felix", "NO_ROOM", "eu-west", () -> access("felix", FAR));
         assertContains(operator.run(0, "status"), "Partition eu-west-1 is drained by ana since ", ": new disks.");
         operator.run(0, "drain", "eu-west-1", "--end");
     }
@@ -214,24 +214,24 @@ class OperatorQuestionsIT {
     @Order(6)
     void whyDoesItNotMoveWhateverTheDemand() throws Exception {
         write(controlCustomer);
-        JsonNode control =
-                assertStays(controlCustomer, "CONTROL_GROUP", "control group", () -> access(controlCustomer, FAR));
+        JsonNode control = operator.awaitStay(
+                controlCustomer, "CONTROL_GROUP", "control group", () -> access(controlCustomer, FAR));
         assertTrue(control.path("controlGroup").asBoolean());
         assertContains(operator.run(0, "policy", "test", controlCustomer), "is in the control group");
 
         create("greta");
         operator.run(0, "policy", "set", "pinned", "--customers", "greta", "--pin", "us-east-1");
-        assertStays("greta", "POLICY", "policy pinned pins it to us-east-1", () -> {});
+        operator.awaitStay("greta", "POLICY", "policy pinned pins it to us-east-1", () -> {});
         create("hugo");
         operator.run(0, "policy", "set", "still", "--customers", "hugo", "--exclude");
-        assertStays("hugo", "POLICY", "policy still excludes it", () -> {});
+        operator.awaitStay("hugo", "POLICY", "policy still excludes it", () -> {});
 
         create("ines");
         operator.run(0, "pause", "--item", "ines:cart", "--by", "ana", "--reason", "an import");
-        assertStays("ines", "PAUSED", "paused", () -> {});
+        operator.awaitStay("ines", "PAUSED", "paused", () -> {});
         operator.run(0, "resume", "--item", "ines:cart");
 
-        assertStays("only-logged", "NO_DATA", "never written", () -> access("only-logged", HOME));
+        operator.awaitStay("only-logged", "NO_DATA", "never written", () -> access("only-logged", HOME));
     }
 
     @Test
@@ -241,7 +241,7 @@ class OperatorQuestionsIT {
         operator.run(0, "hold", "jonas:cart", "--by", "ana", "--reason", "audit");
         operator.run(0, "migrate", "jonas:cart", "--to", "eu-west", "--by", "ana");
         operator.explain("jonas", answer -> answer.at("/items/0/move/held").asBoolean());
-        assertStays("jonas", "HELD", "holds", () -> {});
+        operator.awaitStay("jonas", "HELD", "holds", () -> {});
         JsonNode status = operator.status(answer -> answer.path("controls").size() == 1);
         assertEquals("ana", status.at("/controls/0/by").asText());
         assertContains(operator.run(0, "status"), "jonas:cart is held by ana since ", " under way, 0 stuck");
@@ -343,7 +343,7 @@ class OperatorQuestionsIT {
         operator.run(0, "cancel", "karl:cart");
         operator.run(0, "hold", "karl:cart", "--end");
 
-        JsonNode waiting = assertStays("karl", "RETRY", "refused or aborted", () -> {});
+        JsonNode waiting = operator.awaitStay("karl", "RETRY", "refused or aborted", () -> {});
         assertTrue(waiting.at("/items/0/stay/until").isTextual(), waiting::toString);
     }
 
@@ -375,7 +375,7 @@ class OperatorQuestionsIT {
         create("mia");
         awaitKnownToPlanner("mia");
         IntStream.range(0, 25).forEach(unused -> access("mia", FAR)); // enough for the most patient rule
-        assertStays("mia", "MOVING", "the planner has asked for the move", () -> {});
+        operator.awaitStay("mia", "MOVING", "the planner has asked for the move", () -> {});
 
         // A move is due only until the next record about the item arrives, and one may still be on its way.
         assertTrue(isDueOnceAllowed("nora") || isDueOnceAllowed("olga") || isDueOnceAllowed("paul"));
@@ -386,7 +386,7 @@ class OperatorQuestionsIT {
         operator.run(0, "policy", "set", "home", "--customers", customer, "--regions", "us-east");
         awaitKnownToPlanner(customer);
         send(customer, FAR);
-        assertStays(customer, "POLICY", "does not allow", () -> {}); // so the planner knows the policy
+        operator.awaitStay(customer, "POLICY", "does not allow", () -> {}); // so the planner knows the policy
         IntStream.range(0, 25).forEach(unused -> access(customer, FAR));
         operator.explain(
                 customer, answer -> answer.at("/items/0/sentences").toString().contains(" 201 from eu-west"));
@@ -412,7 +412,7 @@ class OperatorQuestionsIT {
         IntStream.range(0, 8).forEach(unused -> accesses.send("tom", "cart", HOME, visit.minusSeconds(10)));
         awaitKnownToPlanner("tom");
         accesses.send("tom", "cart", FAR, visit);
-        assertStays("tom", "POLICY", "does not allow", () -> {});
+        operator.awaitStay("tom", "POLICY", "does not allow", () -> {});
         IntStream.range(0, 4).forEach(unused -> send("tom", FAR));
         operator.explain(
                 "tom", answer -> answer.at("/items/0/sentences").toString().contains(" 5 from eu-west"));
@@ -420,7 +420,7 @@ class OperatorQuestionsIT {
         awaitKnownToPlanner("tom");
 
         IntStream.range(0, 4).forEach(unused -> send("elena", FAR));
-        assertStays("elena", "BENEFIT", "is not expected to save that much", () -> {});
+        operator.awaitStay("elena", "BENEFIT", "is not expected to save that much", () -> {});
     }
 
     @Test
@@ -457,23 +457,15 @@ class OperatorQuestionsIT {
                 .write(stack.configurationFile());
         stack.restart("flink");
 
-        assertStays("mia", "CATCHING_UP", "still working off old records", () -> {});
-        assertStays("mia", "ADVISING", "it only advises", () -> {
+        operator.awaitStay("mia", "CATCHING_UP", "still working off old records", () -> {});
+        operator.awaitStay("mia", "ADVISING", "it only advises", () -> {
             send("mia", HOME); // a change of region begins a new run
             access("mia", FAR);
         });
     }
 
     private void awaitKnownToPlanner(String customer) throws Exception {
-        assertStays(customer, "NO_DEMAND", "its latest accesses came from its own region", () -> {});
-    }
-
-    private JsonNode assertStays(String customer, String code, String words, Runnable traffic) throws Exception {
-        return operator.explain(
-                customer,
-                traffic,
-                answer -> answer.at("/items/0/stay/code").asText().equals(code)
-                        && answer.at("/items/0/stay/text").asText().contains(words));
+        operator.awaitStay(customer, "NO_DEMAND", "its latest accesses came from its own region", () -> {});
     }
 
     private static void assertContains(String text, String... parts) {
