@@ -80,17 +80,15 @@ final class KeyRuleAgreement {
         LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
         long patienceUntil = System.nanoTime() + PATIENCE_WITH_SIDECARS.toNanos();
         boolean mayStart = !etcdAnswers && mayStartWithoutEtcd();
-        boolean hasJoined = false;
-        boolean awaitsSnapshots = false;
         while (!mayStart) {
             try {
-                hasJoined = hasJoined || tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
-                mayStart =
-                        hasJoined && snapshots.replaceOtherThan(register.read().rules());
-                awaitsSnapshots = hasJoined && !mayStart;
+                mayStart = tryToJoin(sidecar, lease, System.nanoTime() < patienceUntil);
+                if (mayStart) {
+                    snapshots.replaceOtherThan(register.read().rules());
+                }
             } catch (ControlPlaneException e) {
                 waiting.warn("sidecar.keyRules cannot be compared with those in etcd yet: {}", e.getMessage());
-                mayStart = !awaitsSnapshots && mayStartWithoutEtcd();
+                mayStart = mayStartWithoutEtcd();
             }
             if (!mayStart) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);

@@ -6,7 +6,6 @@ import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.core.recovery.SnapshotReceipt;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.policy.RegionPolicies;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** Keeps the snapshots of policies and key rules in this region's stores, and goes by them while the sidecar has not reached etcd. Thread-safe; calls block. */
 final class LocalSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
+    private static final int ATTEMPTS_BESIDE_OTHER_WRITERS = 5;
     private static final Duration RENEW_EVERY = Duration.ofSeconds(1);
     private static final Duration PATIENCE_WITH_STORES = Duration.ofSeconds(3);
     static final Duration PATIENCE_WITH_SERVERS = Duration.ofSeconds(3);
@@ -36,7 +37,6 @@ final class LocalSnapshots {
     private final SnapshotWriter writer;
     private final Supervisor supervisor;
     private final Map<PartitionId, SnapshotLoan> loans = new TreeMap<>();
-    private final LimitedLog waiting = LimitedLog.oncePerOutage(LOG);
 
     LocalSnapshots(SidecarStores stores, SnapshotWriter writer, Supervisor supervisor) {
         this.stores = stores;
@@ -61,28 +61,32 @@ final class LocalSnapshots {
                 store -> work.accept(Objects.requireNonNull(loans.get(store.id()))));
     }
 
-    /** Replaces the snapshots of all regions that have other key rules than the registered ones, and returns whether there was none. */
-    boolean replaceOtherThan(KeyRules registered) throws InterruptedException {
-        List<SnapshotReceipt> behind = writer.behind(receipt -> receipt.holdsBack(registered));
-        for (SnapshotReceipt receipt : behind) {
-            PartitionId partition = receipt.partition();
-            String progress = "they are being replaced";
-            try {
-                boolean unused = writer.update(stores.guard(partition).store(), SnapshotWriter.IfAbsent.SKIP);
-            } catch (StoreException e) {
-                progress = String.valueOf(e.getMessage());
-            }
-            waiting.warn(
-                    "waiting for partition {}, which has earlier key rules ({}); if its server has stopped, run: foreshard policy forget {}",
-                    partition,
-                    progress,
-                    partition);
+    /** Replaces the snapshots of all regions that have other key rules than the registered ones. A store that fails does not keep the sidecar from starting. */
+    void replaceOtherThan(KeyRules registered) throws InterruptedException {
+        for (SnapshotReceipt receipt : writer.behind(one -> one.holdsBack(registered))) {
+            tryToReplace(receipt.partition())
+                    .ifPresent(failure -> LOG.warn(
+                            "partition {} keeps earlier key rules for now, so start no sidecar with those: {}",
+                            receipt.partition(),
+                            failure));
         }
-        return behind.isEmpty();
+    }
+
+    /** Returns why the snapshot stays, if it does. */
+    private Optional<String> tryToReplace(PartitionId partition) throws InterruptedException {
+        try {
+            for (int attempt = 0; attempt < ATTEMPTS_BESIDE_OTHER_WRITERS; attempt++) {
+                if (writer.update(stores.guard(partition).store(), SnapshotWriter.IfAbsent.SKIP)) {
+                    return Optional.empty();
+                }
+            }
+            return Optional.of("the policies in etcd are changing or incomplete");
+        } catch (StoreException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     void keepCurrent(PolicyFollower follower) {
-        follower.signAlsoFor(writer);
         for (PartitionId partition : loans.keySet()) {
             supervisor.start(new SnapshotKeeper(writer, follower, stores.guard(partition), supervisor.ticker())
                     .task(SnapshotWriter.IfAbsent.CREATE));

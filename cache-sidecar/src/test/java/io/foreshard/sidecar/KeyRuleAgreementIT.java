@@ -13,10 +13,12 @@ import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.ControlPlaneException;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.client.SessionLease;
+import io.foreshard.controlplane.controls.ListeningAddress;
+import io.foreshard.controlplane.controls.PolicyReceipts;
 import io.foreshard.controlplane.controls.PolicyRegister;
-import io.foreshard.controlplane.controls.SnapshotReceipts;
 import io.foreshard.controlplane.members.KeyRuleRegister;
 import io.foreshard.controlplane.shardmap.ShardMap;
+import io.foreshard.core.DefaultRule;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import io.foreshard.core.policy.PolicyVersion;
@@ -28,6 +30,9 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.Await;
+import io.foreshard.sidecar.policy.RegionPolicies;
+import io.foreshard.workflows.policies.PolicyFollower;
+import io.foreshard.workflows.policies.PolicyTopic;
 import io.foreshard.workflows.policies.SnapshotLoan;
 import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.IOException;
@@ -38,6 +43,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -80,6 +86,7 @@ class KeyRuleAgreementIT {
             String hiding = refusal(world, List.of(), "rules-of-an-earlier-change");
             assertTrue(hiding.contains("may hide stored keys, such as [sess:se...]"), hiding);
 
+            stopStoreThatHasSnapshot(world);
             try (SidecarProcess confirmed = start(world, List.of(), hiding.substring(hiding.lastIndexOf(' ') + 1));
                     RawConnection client = SidecarWorld.connect(confirmed)) {
                 assertEquals("*2\r\n$-1\r\n$1\r\nw\r\n", client.call("MGET", "sess:secret-id", "cust42:cart"));
@@ -102,13 +109,12 @@ class KeyRuleAgreementIT {
             world.send(Topic.PLACEMENT_POLICIES, PlacementPolicy.class, "ohio", onlyInAmerica("ohio"));
             try (SidecarProcess first = start(world, SESSIONS, "")) {
                 awaitSnapshot(world);
-                world.postgres.stop();
-                assertChangePassesStoppedStore(etcd);
                 world.postgres.restart();
                 awaitSnapshot(world);
             }
             assertFalse(startsWithoutEtcd(world, etcd, MORE));
             assertFalse(startsWithoutEtcd(world, etcd, List.of()));
+            assertLoanLastsUntilFirstReceipt(world, etcd);
             try (SidecarProcess alone = startCutOff(world, silent, SESSIONS);
                     RawConnection client = SidecarWorld.connect(alone)) {
                 assertEquals("+OK\r\n", client.call("MSET", "sess:anna", "v", "utah-1:cart", "w"));
@@ -129,23 +135,61 @@ class KeyRuleAgreementIT {
         }
     }
 
-    private static boolean startsWithoutEtcd(SidecarWorld world, EtcdClient etcd, List<String> rules) throws Exception {
+    /** In release 0.4, such a store did not hold up a confirmed change of the rules. */
+    private static void stopStoreThatHasSnapshot(SidecarWorld world) throws InterruptedException {
+        try (EtcdClient etcd = EtcdClient.connect(
+                        ConfiguredEtcd.options(world.configuration().etcd(), SidecarWorld.EU));
+                var store = (AsyncPartitionStore) world.store(SidecarWorld.US_1)) {
+            assertTrue(new SnapshotWriter(etcd, world.configuration()).update(store, SnapshotWriter.IfAbsent.CREATE));
+        }
+        world.usStore.stop();
+    }
+
+    /** The parts of a sidecar that decide how it starts. */
+    private record Starting(LocalSnapshots snapshots, KeyRuleAgreement keyRules) {}
+
+    private static Starting starting(SidecarWorld world, EtcdClient etcd, List<String> rules, Resources resources)
+            throws Exception {
         ForeshardConfiguration configuration =
                 world.document().set("sidecar.keyRules", rules).toConfiguration(Map.of());
+        var supervisor =
+                new Supervisor(resources, Ticker.SYSTEM, List.of(StoreException.class, ControlPlaneException.class));
+        var stores = new SidecarStores(configuration, SidecarWorld.EU, etcd, resources, supervisor);
+        var snapshots = new LocalSnapshots(stores, new SnapshotWriter(etcd, configuration), supervisor);
+        Await.atMost(Duration.ofSeconds(60))
+                .until("the store vouches", () -> !snapshots.usable().isEmpty());
+        DefaultRule rule = new ShardMap(etcd).rule().orElseThrow();
+        return new Starting(
+                snapshots, new KeyRuleAgreement(configuration, new KeyRuleRegister(etcd), List.of(), rule, snapshots));
+    }
+
+    private static boolean startsWithoutEtcd(SidecarWorld world, EtcdClient etcd, List<String> rules) throws Exception {
         try (Resources resources = new Resources()) {
-            var supervisor = new Supervisor(
-                    resources, Ticker.SYSTEM, List.of(StoreException.class, ControlPlaneException.class));
-            var stores = new SidecarStores(configuration, SidecarWorld.EU, etcd, resources, supervisor);
-            var snapshots = new LocalSnapshots(stores, new SnapshotWriter(etcd, configuration), supervisor);
+            return starting(world, etcd, rules, resources).keyRules().mayStartWithoutEtcd();
+        }
+    }
+
+    /** A sidecar without a lease can read etcd and still be unknown there, so only its loan makes changes wait for it. */
+    private static void assertLoanLastsUntilFirstReceipt(SidecarWorld world, EtcdClient etcd) throws Exception {
+        try (Resources resources = new Resources()) {
+            var store = resources.add((AsyncPartitionStore) world.store(SidecarWorld.EU_1));
+            var neverHeld = resources.add(new SessionLease(etcd, Duration.ofMinutes(1), Duration.ZERO));
+            var topic = new PolicyTopic(world.configuration().kafka(), SidecarWorld.EU);
+            var signer = new PolicyReceipts.Signer(
+                    "unknown", new ListeningAddress("web-1", "127.0.0.1", world.postgres.port()));
+            var follower = resources.add(new PolicyFollower(etcd, neverHeld, topic, signer, applied -> {}));
+            var policies =
+                    new RegionPolicies(SidecarWorld.EU, world.configuration().controlGroup(), Optional.empty());
+            Starting sidecar = starting(world, etcd, SESSIONS, resources);
+            sidecar.snapshots().awaitPolicies(follower, policies, sidecar.keyRules(), Duration.ZERO);
+
+            follower.followEtcd();
+
+            Thread.sleep(3_000); // Less than seven of its ten seconds are then left of any earlier loan.
             Await.atMost(Duration.ofSeconds(60))
-                    .until("the store vouches", () -> !snapshots.usable().isEmpty());
-            return new KeyRuleAgreement(
-                            configuration,
-                            new KeyRuleRegister(etcd),
-                            List.of(),
-                            new ShardMap(etcd).rule().orElseThrow(),
-                            snapshots)
-                    .mayStartWithoutEtcd();
+                    .until(
+                            "a further loan",
+                            () -> store.stamps().snapshot().remainingLoan().toSeconds() >= 8);
         }
     }
 
@@ -172,19 +216,6 @@ class KeyRuleAgreementIT {
                 .setCustomerPattern(state + "-*")
                 .setAllowedRegions(List.of("us-east"))
                 .build();
-    }
-
-    /** In release 0.4, a stopped store did not keep a policy from being confirmed. */
-    private static void assertChangePassesStoppedStore(EtcdClient etcd) {
-        setInEtcd(etcd, onlyInAmerica("iowa"));
-        long revision = new PolicyRegister(etcd).revision();
-        Await.atMost(Duration.ofSeconds(60))
-                .until(
-                        "the receipt of the stopped store",
-                        () -> !new SnapshotReceipts(etcd)
-                                .of(SidecarWorld.EU_1)
-                                .orElseThrow()
-                                .holdsBack(revision));
     }
 
     private static void setInEtcd(EtcdClient etcd, PlacementPolicy policy) {

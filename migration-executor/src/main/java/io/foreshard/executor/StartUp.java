@@ -141,7 +141,6 @@ final class StartUp {
     /** This covers the stores of a region whose sidecars have stopped. */
     private void keepSnapshots(PolicyFollower follower) {
         var writer = new SnapshotWriter(session.client(), configuration);
-        follower.signAlsoFor(writer);
         for (StoreGuard guard : engine.stores().guards()) {
             supervisor.start(new SnapshotKeeper(writer, follower, guard, supervisor.ticker())
                     .task(SnapshotWriter.IfAbsent.SKIP));

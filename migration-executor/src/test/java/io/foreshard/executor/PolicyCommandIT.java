@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.configuration.policies.PoliciesInForce;
@@ -29,10 +28,9 @@ import io.foreshard.core.policy.PolicyVersions;
 import io.foreshard.core.recovery.SnapshotHead;
 import io.foreshard.operations.Servers;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.SnapshotSlot;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.PlacementPolicy;
-import io.foreshard.schemas.codec.RecordCodec;
-import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Server;
@@ -41,24 +39,18 @@ import io.foreshard.workflows.policies.PolicyTopic;
 import io.foreshard.workflows.policies.SnapshotLoan;
 import io.foreshard.workflows.policies.SnapshotWriter;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,9 +66,7 @@ class PolicyCommandIT {
     private TestServers servers;
     private ForeshardConfiguration configuration;
     private Path file;
-
-    /** What a command printed and how it ended. */
-    private record Outcome(int code, String out, String err) {}
+    private RawPolicyTopic rawTopic;
 
     @BeforeAll
     void start() throws IOException {
@@ -85,6 +75,7 @@ class PolicyCommandIT {
                 .set("caches.ap-south.host", "127.0.0.1")
                 .set("caches.ap-south.port", servers.ap.port());
         configuration = document.toConfiguration(Map.of());
+        rawTopic = new RawPolicyTopic(configuration);
         file = servers.folder.resolve("foreshard.yaml");
         document.write(file);
         assertEquals(0, run("init").code());
@@ -96,15 +87,7 @@ class PolicyCommandIT {
     }
 
     private Outcome run(String... words) {
-        List<String> arguments = new ArrayList<>(Arrays.asList(words));
-        arguments.addAll(List.of("--config", file.toString()));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Foreshard.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.toArray(String[]::new));
-        return new Outcome(code, out.toString(), err.toString());
+        return Outcome.of(file, words);
     }
 
     private String succeed(String... words) {
@@ -283,7 +266,7 @@ class PolicyCommandIT {
                 SessionLease lease = lease(client);
                 PolicyFollower follower = follower(client, lease, applied)) {
             new PolicyRegister(client).add("lost");
-            publish(PlacementPolicy.newBuilder()
+            rawTopic.publish(PlacementPolicy.newBuilder()
                     .setId("lost")
                     .setCustomerPattern("a".repeat(1025))
                     .build());
@@ -315,7 +298,7 @@ class PolicyCommandIT {
         try (EtcdClient client = etcd();
                 SessionLease lease = lease(client);
                 PolicyFollower follower = follower(client, lease, applied)) {
-            publish(policy);
+            rawTopic.publish(policy);
             assertTrue(succeed("policy", "show", "own").contains("only in us-east"));
             follower.followEtcd();
             follower.followTopic();
@@ -324,7 +307,7 @@ class PolicyCommandIT {
                     Map.of("own", policy),
                     PolicyJson.parseAll(new PolicyRegister(client).read().versions()));
 
-            publish(PlacementPolicy.newBuilder(policy).setDeleted(true).build());
+            rawTopic.publish(PlacementPolicy.newBuilder(policy).setDeleted(true).build());
             follower.followTopic();
             follower.followEtcd();
             assertEquals(List.of(Set.of(PoliciesInForce.toPolicy(policy)), Set.of()), applied);
@@ -374,11 +357,11 @@ class PolicyCommandIT {
 
             EtcdClient etcd = reached.etcd();
             assertSnapshotHidesNoLostPolicy(etcd, loan.read().policies());
+            assertSidecarThatJoinsDuringLoanIsMissing(etcd, store);
 
             servers.ap.stop();
             try {
-                assertMissing("missing: the snapshot in partition ap-1 has revision");
-                assertEarlierCommandsWait(etcd, writer);
+                assertOnlyStrictChangeFails("the snapshot in partition ap-1 has revision");
                 assertEquals("forgotten: the snapshot in partition ap-1\n", succeed("policy", "forget", "ap-1"));
                 succeed("policy", "remove", "late");
             } finally {
@@ -403,18 +386,30 @@ class PolicyCommandIT {
         }
     }
 
-    /** A command of release 0.4 compares the field {@code revision} of each process's receipt with that of its change. */
-    private void assertEarlierCommandsWait(EtcdClient etcd, SnapshotWriter writer) throws IOException {
-        try (SessionLease lease = lease(etcd);
-                PolicyFollower follower = follower(etcd, lease, new ArrayList<>())) {
-            follower.signAlsoFor(writer);
-            follower.followTopic();
-            follower.followEtcd();
-            long latest = new PolicyRegister(etcd).revision();
-            byte[] receipt =
-                    etcd.list(etcd.keys().sidecarReceipts()).get(0).getValue().getBytes();
-            assertTrue(new ObjectMapper().readTree(receipt).required("revision").asLong() < latest);
-            assertEquals(latest, new PolicyReceipts(etcd).roll().leased().get(0).revision());
+    /** Release 0.4 exited with 0 while a store was unreachable. */
+    private void assertOnlyStrictChangeFails(String line) {
+        Outcome usual = run("policy", "set", "late", "--customers", "a*", "--exclude", "--timeout", "0");
+        assertEquals(0, usual.code(), usual::toString);
+        assertTrue(usual.out().startsWith("in force") && usual.err().contains(line), usual::toString);
+
+        Outcome strict = run("policy", "set", "late", "--customers", "b*", "--exclude", "--timeout", "0", "--strict");
+        assertEquals(3, strict.code(), strict::toString);
+        assertTrue(strict.out().contains("missing: " + line), strict::toString);
+    }
+
+    private void assertSidecarThatJoinsDuringLoanIsMissing(EtcdClient etcd, AsyncPartitionStore store) {
+        try (SessionLease lease = lease(etcd)) {
+            SnapshotSlot slot = store.stamps().snapshot();
+            Optional<SnapshotHead> before = slot.head();
+            slot.lend(Duration.ofSeconds(10));
+            var change = CompletableFuture.runAsync(() -> assertMissing("sidecar ap-south-9 has confirmed no"));
+            TestClient.await(
+                    "the new snapshot",
+                    Duration.ofMinutes(1),
+                    () -> !slot.head().equals(before));
+            KeyRuleRegister members = new KeyRuleRegister(etcd);
+            assertTrue(members.join(members.read(), KeyRules.NONE, "ap-south-9", lease));
+            change.join();
         }
     }
 
@@ -463,40 +458,16 @@ class PolicyCommandIT {
                 client, lease, new PolicyTopic(configuration.kafka(), TestServers.EU), sidecar(), applied::add);
     }
 
-    /** Publishes as a program whose clock is a minute slow. */
-    private void publish(PlacementPolicy policy) throws Exception {
-        Map<String, Object> client = Map.copyOf(configuration.kafka().clientProperties(TestServers.EU));
-        String topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
-        byte[] value = RecordCodec.of(PlacementPolicy.class).encode(policy);
-        try (var producer = new KafkaProducer<>(client, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var unused = producer.send(new ProducerRecord<>(
-                            topic, 0, System.currentTimeMillis() - 60_000, RecordKeys.of(policy), value))
-                    .get(30, TimeUnit.SECONDS);
-        }
-    }
-
     @Test
     void a_topic_that_forgets_gets_no_policy() throws Exception {
-        cleanup("delete");
+        rawTopic.setCleanupPolicy("delete");
         try {
             Outcome refused = run("policy", "set", "x", "--customers", "*", "--exclude");
             assertEquals(1, refused.code());
             assertTrue(refused.err().contains("cleanup.policy=delete"), refused.err());
             assertEquals(1, run("policy", "show", "x").code());
         } finally {
-            cleanup("compact");
-        }
-    }
-
-    private void cleanup(String policy) throws Exception {
-        String topic = configuration.kafka().name(Topic.PLACEMENT_POLICIES);
-        try (Admin admin = Admin.create(Map.copyOf(configuration.kafka().clientProperties(TestServers.EU)))) {
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry("cleanup.policy", policy), AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get(10, TimeUnit.SECONDS);
+            rawTopic.setCleanupPolicy("compact");
         }
     }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,11 +32,20 @@ abstract class ChangeCommand extends DeploymentCommand {
     private static final int UNCONFIRMED = 3;
     private static final int MAX_TIMEOUT_SECONDS = 3_600;
 
+    /** This is enough for a store that works, even if a sidecar has just borrowed its snapshot. */
+    private static final Duration PATIENCE_WITH_SNAPSHOTS = Duration.ofSeconds(15);
+
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             description = "How long to wait for the processes; default: ${DEFAULT-VALUE}")
     private long timeoutSeconds = 30;
+
+    @Option(
+            names = "--strict",
+            description =
+                    "Exit with 3 instead of warning if a store keeps earlier policies for sidecars that start during an outage.")
+    private boolean strict;
 
     /** @param missing a line for each process or fence that has not confirmed the change */
     record Change(PolicyRecords.Content before, PolicyRecords.Content after, List<String> missing) {}
@@ -56,13 +66,28 @@ abstract class ChangeCommand extends DeploymentCommand {
             PlacementPolicy policy = replacement.apply(before).orElse(null);
             new PolicyRecords(deployment).requireCompaction();
             long revision = policies.change(name, policy);
-            List<String> missing = new PolicyConfirmation(servers).await(revision, Duration.ofSeconds(timeoutSeconds));
+            List<String> missing = awaitConfirmation(servers, revision);
             PolicyRecords.Content after = new PolicyRecords.Content(policies.read());
             if (!demands(policy).equals(demands(after.byId().get(name)))) {
                 throw new CommandFailure("policy '" + name + "' was changed again by somebody else");
             }
             return new Change(before, after, missing);
         }
+    }
+
+    private List<String> awaitConfirmation(Servers servers, long revision) throws InterruptedException {
+        Duration timeout = Duration.ofSeconds(timeoutSeconds);
+        PolicyConfirmation.Unconfirmed left =
+                new PolicyConfirmation(servers).await(revision, timeout, strict ? timeout : PATIENCE_WITH_SNAPSHOTS);
+        if (strict) {
+            return Stream.concat(left.processes().stream(), left.snapshots().stream())
+                    .toList();
+        }
+        left.snapshots()
+                .forEach(line -> err().println(
+                                "warning: a sidecar that starts without etcd and Kafka may go by earlier policies: "
+                                        + VisibleText.of(line)));
+        return left.processes();
     }
 
     private static Optional<OperatorPolicy> demands(@Nullable PlacementPolicy policy) {

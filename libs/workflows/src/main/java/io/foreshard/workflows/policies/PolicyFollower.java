@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +63,6 @@ public final class PolicyFollower implements AutoCloseable {
     private volatile @Nullable Receipt signed;
     private volatile boolean hasServersWord;
     private volatile boolean lacksPolicies;
-    private volatile LongUnaryOperator revisionInStores = LongUnaryOperator.identity();
-    private long signedForStores;
 
     /** Whether the process has once known every policy that etcd names. A later name may precede its record in the topic. */
     private boolean hasMatchedEtcd;
@@ -115,11 +112,6 @@ public final class PolicyFollower implements AutoCloseable {
         afterTopicWasRead = confirming::wake;
         supervisor.start(Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
                 .failureMeans("the topic of policies cannot be read or completed at present"));
-    }
-
-    /** Makes the commands of release 0.4, which read only the receipts of processes, wait for the snapshots too. */
-    public void signAlsoFor(SnapshotWriter snapshots) {
-        revisionInStores = snapshots::revisionInStores;
     }
 
     /** Obeys the policies of a store's snapshot, or newer ones, without waiting for a silent server. */
@@ -191,13 +183,8 @@ public final class PolicyFollower implements AutoCloseable {
             return;
         }
         Receipt receipt = new Receipt(signer, leaseId.getAsLong(), stored.revision(), listener.fencesWith(policies));
-        if (receipt.equals(signed) && signedForStores == receipt.revision()) {
-            return;
-        }
-        long inStores = revisionInStores.applyAsLong(receipt.revision());
-        if ((!receipt.equals(signed) || inStores != signedForStores) && receipts.sign(receipt, inStores)) {
+        if (!receipt.equals(signed) && receipts.sign(receipt)) {
             signed = receipt;
-            signedForStores = inStores;
         }
     }
 

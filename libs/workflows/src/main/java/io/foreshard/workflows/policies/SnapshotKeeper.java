@@ -3,10 +3,8 @@ package io.foreshard.workflows.policies;
 import io.foreshard.controlplane.controls.PolicyRegister;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.recovery.StoreProof;
-import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.StoreGate;
 import io.foreshard.runtime.Backoff;
-import io.foreshard.runtime.ClosedPorts;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.workflows.recovery.StoreGuard;
@@ -56,26 +54,9 @@ public final class SnapshotKeeper {
             return;
         }
         writer.offer(stored);
-        if (update(ifAbsent)) {
+        if (writer.update(guard.store(), ifAbsent)) {
             compared = present;
             compareAtNanos = ticker.nanos() + COMPARE_EVERY.toNanos();
         }
-    }
-
-    /** From another region, a refusal may come from the link. So only a sidecar beside the store takes it as a sign that the server has stopped. */
-    private boolean update(SnapshotWriter.IfAbsent ifAbsent) throws InterruptedException {
-        try {
-            return writer.update(guard.store(), ifAbsent);
-        } catch (StoreException e) {
-            if (ifAbsent == SnapshotWriter.IfAbsent.CREATE) {
-                writer.releaseIfStopped(guard.store().id(), this::refusesConnections);
-            }
-            throw e;
-        }
-    }
-
-    private boolean refusesConnections() {
-        return guard.options().endpoints().stream()
-                .allMatch(at -> ClosedPorts.refusesConnections(at.host(), at.port()));
     }
 }

@@ -23,18 +23,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies the policies and key rules from etcd into the stores. It reads a store before etcd, and replaces only what it has read, so any number of processes may
  * do this at once without putting an older snapshot back. Thread-safe; calls block.
  */
 public final class SnapshotWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
     private final EtcdClient etcd;
     private final Map<PartitionId, PartitionConfiguration> partitions;
@@ -96,14 +92,6 @@ public final class SnapshotWriter {
         return behind.stream()
                 .filter(receipt -> !lost.contains(receipt.partition()))
                 .toList();
-    }
-
-    /** Returns the latest revision up to this one that no store holds back. */
-    long revisionInStores(long revision) {
-        return behind(receipt -> receipt.holdsBack(revision)).stream()
-                .mapToLong(SnapshotReceipt::revision)
-                .min()
-                .orElse(revision);
     }
 
     /**
@@ -194,27 +182,5 @@ public final class SnapshotWriter {
         }
         TimeUnit.MILLISECONDS.sleep(Math.min(remaining.toMillis(), SnapshotLoan.PERIOD.toMillis()));
         return true;
-    }
-
-    /**
-     * Lets changes pass a store whose server has stopped. That comes back as another incarnation, so any snapshot for which it vouches is written later than
-     * this call has read etcd. The last loan of the stopped server is waited for.
-     */
-    void releaseIfStopped(PartitionId partition, BooleanSupplier isStopped) throws InterruptedException {
-        long revision = register.revision();
-        KeyRuleRegister.Registered rules = new KeyRuleRegister(etcd).read();
-        boolean isBehind = receipts.of(partition)
-                .filter(receipt -> receipt.holdsBack(revision))
-                .isPresent();
-        if (isBehind && isStopped.getAsBoolean()) {
-            TimeUnit.MILLISECONDS.sleep(SnapshotLoan.PERIOD.toMillis());
-            var receipt = new SnapshotReceipt(
-                    partition, revision, Optional.of(rules.rules().fingerprint()));
-            if (isStopped.getAsBoolean() && receipts.sign(receipt, revision, rules.revision())) {
-                LOG.warn(
-                        "partition {} has stopped, so the change of the policies does not wait for its snapshot",
-                        partition);
-            }
-        }
     }
 }
