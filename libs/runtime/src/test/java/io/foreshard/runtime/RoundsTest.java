@@ -145,6 +145,22 @@ class RoundsTest {
     }
 
     @Test
+    void aLeaderCampaignsRarelyUntilItsTermEnds() throws InterruptedException {
+        take(22);
+        assertEquals(2, election.campaigns);
+
+        able = false;
+        take(1);
+        able = true;
+        take(1);
+        assertEquals(List.of(3, 23), List.of(election.campaigns, worked));
+
+        election.knowsTerm = false;
+        take(1);
+        assertEquals(List.of(4, 24), List.of(election.campaigns, worked));
+    }
+
+    @Test
     void thePauseDoublesUpToItsLimitAndASuccessResetsIt() throws InterruptedException {
         work = RoundsTest::outage;
         assertEquals(List.of(250L, 500L, 1000L, 2000L, 2000L), take(5));

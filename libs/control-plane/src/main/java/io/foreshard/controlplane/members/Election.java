@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 
 /**
  * One leader among the processes that campaign under a name: the one that creates the key under its lease. The supervisor
- * calls {@link #campaign} every second, and the task asks {@link #term} before each batch of work. Thread-safe; calls block.
+ * calls {@link #campaign} regularly, and the task asks {@link #term} before each batch of work. Thread-safe; calls block.
  */
 public final class Election implements Leadership {
 
@@ -55,19 +55,27 @@ public final class Election implements Leadership {
             return false;
         }
         campaignedUnderLease = leaseId.getAsLong();
+        long number = client.find(key)
+                .map(stored -> termOf(stored, leaseId.getAsLong()))
+                .orElseGet(() -> create(leaseId.getAsLong()));
+        won = number == 0 ? Term.NONE : new Term(leaseId.getAsLong(), number);
+        return number != 0;
+    }
+
+    /** A transaction that might write goes through Raft even if its comparison fails, so it is sent only while there is no leader. */
+    private long create(long leaseId) {
         TxnResponse answer = client.await(client.transact(
                 "campaign for " + key,
                 List.of(Ops.unchanged(key, 0)),
-                List.of(Ops.putUnderLease(key, Json.of("leader", candidate), leaseId.getAsLong())),
+                List.of(Ops.putUnderLease(key, Json.of("leader", candidate), leaseId)),
                 List.of(Ops.get(key))));
-        long number = answer.isSucceeded()
+        return answer.isSucceeded()
                 ? answer.getHeader().getRevision()
-                : Ops.found(answer, 0)
-                        .filter(stored -> stored.getLease() == leaseId.getAsLong())
-                        .map(KeyValue::getCreateRevision)
-                        .orElse(0L);
-        won = number == 0 ? Term.NONE : new Term(leaseId.getAsLong(), number);
-        return number != 0;
+                : Ops.found(answer, 0).map(stored -> termOf(stored, leaseId)).orElse(0L);
+    }
+
+    private static long termOf(KeyValue stored, long leaseId) {
+        return stored.getLease() == leaseId ? stored.getCreateRevision() : 0;
     }
 
     /** The number of this process's term while it leads, by its own belief in the lease. */
