@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,17 @@ public final class Reachability {
     private final PartitionId partition;
     private final AtomicBoolean down = new AtomicBoolean();
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<Awaited> awaited = new AtomicReference<>(Awaited.NOTHING);
+    private volatile Runnable onDoubt = () -> {};
     private volatile boolean suspected;
     private volatile @Nullable Thread exempt;
+
+    /** How long requests have gone without any answer, measured in looks of the probe so that no request reads a clock. */
+    private enum Awaited {
+        NOTHING,
+        SINCE_LAST_LOOK,
+        SINCE_BEFORE_LAST_LOOK
+    }
 
     public Reachability(PartitionId partition) {
         this.partition = partition;
@@ -37,6 +47,7 @@ public final class Reachability {
 
     void markSuspected() {
         suspected = true;
+        onDoubt.run();
     }
 
     public void markUp() {
@@ -62,15 +73,55 @@ public final class Reachability {
         }
     }
 
+    /**
+     * Runs a client's blocking request. If it is late or fails, the probe pings sooner.
+     *
+     * @throws StoreException UNREACHABLE while the partition is down
+     */
+    public <T> T request(Supplier<T> call) {
+        requireUp();
+        noteRequest();
+        T answer = call.get();
+        awaited.set(Awaited.NOTHING);
+        return answer;
+    }
+
+    private void noteRequest() {
+        awaited.compareAndSet(Awaited.NOTHING, Awaited.SINCE_LAST_LOOK);
+        onDoubt.run();
+    }
+
+    /** @param listener is called before each request and after each failed ping, and must not block */
+    void onDoubt(Runnable listener) {
+        onDoubt = listener;
+    }
+
+    /** Returns whether a request began before the previous call of this method, and none has been answered since. It reports each request only once. */
+    boolean lookForLateRequest() {
+        return awaited.getAndUpdate(
+                        since -> since == Awaited.SINCE_LAST_LOOK ? Awaited.SINCE_BEFORE_LAST_LOOK : Awaited.NOTHING)
+                == Awaited.SINCE_BEFORE_LAST_LOOK;
+    }
+
+    boolean awaitsAnswer() {
+        return awaited.get() != Awaited.NOTHING;
+    }
+
     /** Starts a read unless the partition is down. The result fails as soon as it is, without waiting for the read's own timeout. */
     public <T> CompletableFuture<T> whileUp(Supplier<CompletableFuture<T>> read) {
         if (isDown()) {
             return CompletableFuture.failedFuture(failure());
         }
+        noteRequest();
         CompletableFuture<T> result = read.get();
         Runnable abandon = () -> result.completeExceptionally(failure());
         listeners.add(abandon);
-        Callbacks.whenDone(result, (value, failure) -> listeners.remove(abandon));
+        Callbacks.whenDone(result, (value, failure) -> {
+            listeners.remove(abandon);
+            if (failure == null) {
+                awaited.set(Awaited.NOTHING);
+            }
+        });
         if (isDown()) {
             abandon.run();
         }

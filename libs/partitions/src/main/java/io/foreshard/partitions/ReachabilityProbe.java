@@ -5,7 +5,9 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.postgres.PostgresPing;
 import io.foreshard.partitions.redis.RedisPing;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.RunningTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -15,12 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides in the background whether a partition is down, so that no client's request has to find that out. Its pings have their own connection and take no
- * lock, so a busy store still answers them. Thread-safe.
+ * lock, so a busy store still answers them. They back off while they are answered, and a late request brings the next one forward. Thread-safe.
  */
 public final class ReachabilityProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReachabilityProbe.class);
     private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    /** A partition that falls silent unused is down after this pause and two timeouts, which has to be well within ten seconds. */
+    private static final Duration MAX_IDLE_PAUSE = Duration.ofSeconds(2);
 
     /** TCP repeats its first packet after one second and then after two more, so a longer attempt to connect would notice a return later. */
     private static final PartitionOptions.Timeouts TIMEOUTS =
@@ -38,7 +43,7 @@ public final class ReachabilityProbe {
     private final PartitionId partition;
     private final Reachability reachability;
     private final Ticker ticker;
-    private long answeredNanos;
+    private long silentSinceNanos;
     private long failures;
 
     /** Belongs to the thread that pings. */
@@ -48,7 +53,6 @@ public final class ReachabilityProbe {
         this.partition = partition;
         this.reachability = reachability;
         this.ticker = ticker;
-        this.answeredNanos = ticker.nanos();
     }
 
     /** Keeps the reachability of these options current, with which the store was opened. */
@@ -56,8 +60,26 @@ public final class ReachabilityProbe {
             PartitionOptions options, PartitionStore store, Supervisor supervisor, Resources resources) {
         var probe = new ReachabilityProbe(options.id(), options.reachability(), supervisor.ticker());
         StorePing ping = resources.add(pingOf(options.withTimeouts(TIMEOUTS)));
-        supervisor.start(Task.every("ping-" + options.id(), INTERVAL, () -> probe.ping(ping::send)));
-        supervisor.start(Task.every("pool-ping-" + options.id(), INTERVAL, () -> probe.crossCheck(store::heldRule)));
+        probe.startTasks(supervisor, ping::send, store::heldRule);
+    }
+
+    private void startTasks(Supervisor supervisor, Runnable send, Runnable readThroughPool) {
+        RunningTask pinging = supervisor.start(
+                Task.every("ping-" + partition, INTERVAL, () -> ping(send)).idlingUpTo(MAX_IDLE_PAUSE));
+        RunningTask watching = supervisor.start(
+                Task.every("pool-ping-" + partition, INTERVAL, () -> watchPool(pinging, readThroughPool))
+                        .idlingUpTo(MAX_IDLE_PAUSE));
+        reachability.onDoubt(watching::expectWork);
+    }
+
+    private void watchPool(RunningTask pinging, Runnable readThroughPool) {
+        if (reachability.lookForLateRequest()) {
+            pinging.expectWork();
+        }
+        if (!isSuspected() && !reachability.awaitsAnswer()) {
+            CurrentTask.reportIdle();
+        }
+        crossCheck(readThroughPool);
     }
 
     private static StorePing pingOf(PartitionOptions options) {
@@ -72,11 +94,13 @@ public final class ReachabilityProbe {
             pingsToSkip--;
             return;
         }
+        long sentNanos = ticker.nanos();
         try {
             send.run();
+            CurrentTask.reportIdle();
         } catch (StoreException e) {
             if (e.code() == StoreException.Code.UNREACHABLE) {
-                noteFailure(e);
+                noteFailure(e, sentNanos);
                 return;
             }
             pingsToSkip = PINGS_SKIPPED_AFTER_REFUSAL;
@@ -104,17 +128,20 @@ public final class ReachabilityProbe {
 
     private synchronized void noteAnswer() {
         failures = 0;
-        answeredNanos = ticker.nanos();
+
         if (reachability.isDown()) {
             LOG.info("partition '{}' answers again", partition);
         }
         reachability.markUp();
     }
 
-    private synchronized void noteFailure(StoreException failure) {
-        failures++;
+    /** The pause before the first failed ping is no silence, or a quick restart after a long pause would count as an outage. */
+    private synchronized void noteFailure(StoreException failure, long sentNanos) {
+        if (failures++ == 0) {
+            silentSinceNanos = sentNanos;
+        }
         reachability.markSuspected();
-        boolean isSilent = ticker.nanos() - answeredNanos >= MIN_SILENCE.toNanos();
+        boolean isSilent = ticker.nanos() - silentSinceNanos >= MIN_SILENCE.toNanos();
         if (failures >= MIN_FAILURES && isSilent && !reachability.isDown()) {
             LOG.warn("requests for partition '{}' fail until it answers again: {}", partition, failure.getMessage());
             reachability.markDown();

@@ -22,8 +22,8 @@ class ReachabilityProbeTest {
 
     private void failPings(int count, int secondsEach, Code code) {
         for (int i = 0; i < count; i++) {
-            nanos += TimeUnit.SECONDS.toNanos(secondsEach);
             probe.ping(() -> {
+                nanos += TimeUnit.SECONDS.toNanos(secondsEach);
                 throw new StoreException(code, "caused by the test", null);
             });
         }
@@ -44,6 +44,26 @@ class ReachabilityProbeTest {
     void a_quick_restart_is_no_outage() {
         failPings(4, 1, Code.UNREACHABLE);
         assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void the_pause_of_an_idle_probe_does_not_make_a_quick_restart_an_outage() {
+        probe.ping(() -> {});
+        nanos += TimeUnit.SECONDS.toNanos(2);
+        failPings(4, 1, Code.UNREACHABLE);
+
+        assertFalse(reachability.isDown());
+    }
+
+    @Test
+    void a_request_is_late_at_the_second_look_unless_the_partition_has_answered() {
+        var unused = reachability.whileUp(CompletableFuture::new);
+        assertFalse(reachability.lookForLateRequest());
+        assertTrue(reachability.lookForLateRequest());
+        assertFalse(reachability.lookForLateRequest());
+
+        assertFalse(reachability.request(reachability::lookForLateRequest));
+        assertFalse(reachability.lookForLateRequest());
     }
 
     @Test
