@@ -159,11 +159,13 @@ final class StartUp {
                             id, tables, homes, obeyed::all, session::rule, enforcing, supervisor.ticker());
                     obeyed.watch(fences);
                     supervisor.start(fences.task());
-                    supervisor.start(new SetAsideRounds(tables::setOldCopiesAside, supervisor.ticker())
-                            .task(id)
-                            .when(() -> session.rule()
-                                    .filter(rule -> !rule.tableGroups().isEmpty())
-                                    .isPresent()));
+                    RunningTask settingAside =
+                            supervisor.start(new SetAsideRounds(tables::setOldCopiesAside, supervisor.ticker())
+                                    .task(id)
+                                    .when(() -> session.rule()
+                                            .filter(rule -> !rule.tableGroups().isEmpty())
+                                            .isPresent()));
+                    engine.reporter().listenToMoves(moved -> settingAside.expectWork());
                 }));
         var inForce = new PolicyEnforcer.Policies(obeyed::all, policies::of);
         var destinations = new Destinations(configuration, engine.stores(), session::controls, inForce);

@@ -10,6 +10,7 @@ import io.foreshard.core.migration.Probation;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Transition;
 import io.foreshard.executor.run.MigrationObserver;
+import io.foreshard.executor.run.MigrationObserver.Cost;
 import io.foreshard.runtime.VisibleText;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
@@ -17,7 +18,9 @@ import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +39,7 @@ public final class MigrationReporter implements MigrationObserver {
     private final Outbox outbox;
     private final ExecutorMetrics metrics;
     private final InstantSource clock;
-    private volatile Consumer<MigrationRecord> onMoved = moved -> {};
+    private final List<Consumer<MigrationRecord>> moveListeners = new CopyOnWriteArrayList<>();
 
     public MigrationReporter(MigrationEvents events, Outbox outbox, ExecutorMetrics metrics, InstantSource clock) {
         this.events = events;
@@ -47,7 +50,7 @@ public final class MigrationReporter implements MigrationObserver {
 
     /** @param listener is called when an item has moved, and again when its cooldown is over; it must not block */
     public void listenToMoves(Consumer<MigrationRecord> listener) {
-        onMoved = listener;
+        moveListeners.add(listener);
     }
 
     @Override
@@ -58,7 +61,7 @@ public final class MigrationReporter implements MigrationObserver {
                 .to()
                 .filter(to -> to == MigrationState.COOLDOWN || to == MigrationState.DONE)
                 .isPresent()) {
-            onMoved.accept(migration.record());
+            moveListeners.forEach(listener -> listener.accept(migration.record()));
         }
         // An end was published before the record went; a released migration is reported by the executor that has it
         // now.

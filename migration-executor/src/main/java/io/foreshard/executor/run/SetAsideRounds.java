@@ -3,6 +3,7 @@ package io.foreshard.executor.run;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -12,6 +13,9 @@ import java.time.Duration;
 public final class SetAsideRounds {
 
     private static final Duration EVERY = Duration.ofMillis(500);
+
+    /** A move of this executor ends the pause. The copies that a dead executor or a refusal has left wait for this long. */
+    private static final Duration MAX_IDLE_PAUSE = Duration.ofSeconds(4);
 
     /** A refused copy is due again after ten seconds, for any executor. The rounds in between find nothing to do, which does not make them a success. */
     private static final Duration REFUSAL_LASTS = Duration.ofSeconds(30);
@@ -29,6 +33,7 @@ public final class SetAsideRounds {
     /** Its pause does not grow, because one copy that is refused must not delay the others. */
     public Task task(PartitionId partition) {
         return Task.every("set-aside-" + partition, EVERY, this::runRound)
+                .idlingUpTo(MAX_IDLE_PAUSE)
                 .backingOff(Backoff.constant(EVERY))
                 .failureMeans("old copies stay in the application's tables");
     }
@@ -39,6 +44,7 @@ public final class SetAsideRounds {
         }
         try {
             setAside.run();
+            CurrentTask.reportIdle(); // it leaves nothing that is due
         } catch (StoreException e) {
             if (e.code().isRetryable()) {
                 throw e;
