@@ -6,6 +6,7 @@ import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Leadership;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.changes.ChangePublisher;
+import io.foreshard.sidecar.changes.PublishingPace;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -15,10 +16,9 @@ import org.slf4j.LoggerFactory;
 final class PartitionWork {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionWork.class);
-    private static final Duration PUBLISH_EVERY = Duration.ofMillis(50);
 
     /** Clients cannot use a partition before it is initialized, nor the caches while its change log is late. */
-    private static final Backoff RETRIES = Backoff.doubling(PUBLISH_EVERY, Duration.ofMillis(200));
+    private static final Backoff RETRIES = Backoff.doubling(Duration.ofMillis(50), Duration.ofMillis(200));
 
     private final StoreGuard guard;
     private final PartitionStore store;
@@ -51,8 +51,9 @@ final class PartitionWork {
         return "change-publisher-" + store.id();
     }
 
-    Task publishing(Leadership election, ChangePublisher publisher) {
-        return Task.every(publisherName(), PUBLISH_EVERY, () -> publish(election, publisher))
+    Task publishing(Leadership election, ChangePublisher publisher, PublishingPace pace) {
+        return Task.every(publisherName(), pace.poll(), () -> publish(election, publisher, pace))
+                .idlingUpTo(pace.heartbeat())
                 .when(() -> initialized)
                 .electedBy(election)
                 .otherwise(() -> term = 0)
@@ -61,7 +62,8 @@ final class PartitionWork {
                         + "' cannot be published, so its items are not served from caches");
     }
 
-    private void publish(Leadership election, ChangePublisher publisher) throws InterruptedException {
+    private void publish(Leadership election, ChangePublisher publisher, PublishingPace pace)
+            throws InterruptedException {
         long current = election.term().orElse(0);
         if (current != 0 && current != term) {
             LOG.info("publishing the change log of partition '{}'", store.id());
@@ -69,7 +71,7 @@ final class PartitionWork {
         }
         term = current;
         if (current != 0) {
-            publisher.publish();
+            publisher.publish(pace);
         }
     }
 }

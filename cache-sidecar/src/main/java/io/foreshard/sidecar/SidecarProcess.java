@@ -43,6 +43,8 @@ import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.PartitionStatus;
 import io.foreshard.schemas.codec.Topic;
 import io.foreshard.sidecar.changes.ChangeFollower;
+import io.foreshard.sidecar.changes.PublisherWakeUps;
+import io.foreshard.sidecar.changes.PublishingPace;
 import io.foreshard.sidecar.changes.StreamWatch;
 import io.foreshard.sidecar.command.HomeCommands;
 import io.foreshard.sidecar.command.KeySpace;
@@ -121,6 +123,7 @@ final class SidecarProcess implements Service {
                     UncheckedIOException.class,
                     CompletionException.class));
     private final ScheduledExecutorService timer = DaemonThreads.timer(TIMERS, DaemonThreads.named("sidecar-timer"));
+    private final PublisherWakeUps publishers = new PublisherWakeUps();
     private final SidecarStores partitions;
     private final Map<PartitionId, AsyncPartitionStore> stores;
     private final Messaging messaging;
@@ -291,7 +294,7 @@ final class SidecarProcess implements Service {
                         settings,
                         partitions.local().keySet(),
                         connectionsPerHome(),
-                        firstHomes().restrictedBy(policies),
+                        publishers.after(firstHomes().restrictedBy(policies)),
                         newCustomers(policies))
                 .withReachability(partitions::reachability);
         Homes all = new Homes(stores, homes, asking, watermarks, timer, clock);
@@ -379,12 +382,13 @@ final class SidecarProcess implements Service {
 
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
     private void publishChanges(DefaultRule rule, SessionLease lease) {
+        PublishingPace pace = PublishingPace.of(configuration.sidecar().stalenessBound());
         stores.forEach((id, store) -> {
             PartitionWork work = new PartitionWork(partitions.guard(id), rule);
             supervisor.start(work.initializing());
             if (partitions.local().containsKey(id)) {
                 Election election = new Election(etcd, lease, work.publisherName(), name());
-                supervisor.start(work.publishing(election, messaging.changePublisher(store)));
+                publishers.add(id, supervisor.start(work.publishing(election, messaging.changePublisher(store), pace)));
                 BooleanSupplier elected = () -> election.term().isPresent();
                 new ExpirySweep(store, elected, configuration.sidecar().expirySweepPerSecond(), metrics.registry())
                         .start(supervisor);

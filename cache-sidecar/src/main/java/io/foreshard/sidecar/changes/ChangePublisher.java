@@ -2,6 +2,7 @@ package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.store.ChangeLogPage;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.schemas.ChangeKind;
 import io.foreshard.schemas.ItemChange;
@@ -36,8 +37,6 @@ public final class ChangePublisher {
     private static final int PAGE = 1000;
     private static final int MAX_PAGES = 20;
 
-    private static final Duration HEARTBEAT = Duration.ofMillis(500);
-
     /** How long published changes stay in the log of the store, for its other readers. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
 
@@ -50,7 +49,10 @@ public final class ChangePublisher {
     /** After which a page counts as not sent. */
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
 
-    private record Position(long sequence, long atMillis) {}
+    /** @param changes how many were published up to there */
+    private record Position(long sequence, long changes, long atMillis) {}
+
+    private static final Position START = new Position(0, 0, 0);
 
     private final PartitionStore store;
     private final ReliableProducer producer;
@@ -67,6 +69,10 @@ public final class ChangePublisher {
     private long position;
     private long watermark;
     private long heartbeatAtMillis;
+    private long publishedChanges;
+    private Position trimmable = START;
+    private long trimmedChanges;
+    private long trimmedAtMillis;
 
     public ChangePublisher(PartitionStore store, ReliableProducer producer, String topic, InstantSource clock) {
         this.store = store;
@@ -81,22 +87,26 @@ public final class ChangePublisher {
         watermark = 0;
         heartbeatAtMillis = 0;
         published.clear();
+        publishedChanges = 0;
+        trimmable = START;
+        trimmedChanges = 0;
+        trimmedAtMillis = clock.millis();
     }
 
     /** Publishes new changes, and the watermark when it is due. After a failure, which it throws, the next call tries again. */
-    public void publish() throws InterruptedException {
+    public void publish(PublishingPace pace) throws InterruptedException {
         if (System.nanoTime() - pausedUntilNanos < 0) {
             return;
         }
         try {
-            publishPages();
-            trim();
+            publishPages(pace);
+            trimIfDue(pace);
         } catch (KafkaException | ExecutionException | TimeoutException e) {
             throw new CompletionException(e);
         }
     }
 
-    private void publishPages() throws InterruptedException, ExecutionException, TimeoutException {
+    private void publishPages(PublishingPace pace) throws InterruptedException, ExecutionException, TimeoutException {
         streams = new Streams(producer.partitions(topic));
         for (int i = 0; i < MAX_PAGES; i++) {
             ChangeLogPage page = store.changesSince(position, PAGE);
@@ -106,11 +116,23 @@ public final class ChangePublisher {
             }
             send(page.entries().stream().map(this::change).toList());
             position = page.nextSequence();
+            publishedChanges += page.entries().size();
             if (!page.full()) {
-                watchProgress(page.asOfMillis());
-                heartbeatIfDue(page.asOfMillis());
+                endRound(page, pace);
                 return;
             }
+        }
+    }
+
+    /** A longer pause follows a round without changes, so that round sends its heartbeat early. */
+    private void endRound(ChangeLogPage last, PublishingPace pace)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        watchProgress(last.asOfMillis());
+        if (last.entries().isEmpty()) {
+            CurrentTask.reportIdle();
+            heartbeatIfDue(last.asOfMillis(), pace.heartbeat().dividedBy(2));
+        } else {
+            heartbeatIfDue(last.asOfMillis(), pace.heartbeat());
         }
     }
 
@@ -157,9 +179,10 @@ public final class ChangePublisher {
         return new ProducerRecord<>(topic, stream, RecordKeys.of(change), codec.encode(change));
     }
 
-    private void heartbeatIfDue(long asOfMillis) throws InterruptedException, ExecutionException, TimeoutException {
+    private void heartbeatIfDue(long asOfMillis, Duration interval)
+            throws InterruptedException, ExecutionException, TimeoutException {
         long now = clock.millis();
-        if (now - heartbeatAtMillis < HEARTBEAT.toMillis()) {
+        if (now - heartbeatAtMillis < interval.toMillis()) {
             return;
         }
         ItemChange heartbeat = ItemChange.newBuilder()
@@ -178,7 +201,7 @@ public final class ChangePublisher {
                 .toList());
         watermark = asOfMillis;
         heartbeatAtMillis = now;
-        published.add(new Position(position, now));
+        published.add(new Position(position, publishedChanges, now));
     }
 
     /** Sends all of them, and then waits until Kafka has them. */
@@ -189,14 +212,18 @@ public final class ChangePublisher {
         }
     }
 
-    private void trim() {
-        long oldest = clock.millis() - RETENTION.toMillis();
-        long below = 0;
-        while (published.size() > 1 && published.element().atMillis() < oldest) {
-            below = published.remove().sequence();
+    /** A busy log is trimmed in small steps, because heartbeats wait meanwhile. An idle one is still trimmed, since that also forgets old operation ids. */
+    private void trimIfDue(PublishingPace pace) {
+        long now = clock.millis();
+        while (published.size() > 1 && published.element().atMillis() < now - RETENTION.toMillis()) {
+            trimmable = published.remove();
         }
-        if (below > 0) {
-            store.trim(below);
+        if (trimmable.changes() - trimmedChanges >= PAGE
+                || now - trimmedAtMillis >= pace.trim().toMillis()) {
+            // These come first, so that a store that refuses is not asked in every round.
+            trimmedChanges = trimmable.changes();
+            trimmedAtMillis = now;
+            store.trim(trimmable.sequence());
         }
     }
 }

@@ -1,0 +1,37 @@
+package io.foreshard.sidecar.changes;
+
+import com.google.common.collect.Comparators;
+import java.time.Duration;
+
+/**
+ * How often a change log is read, vouched for and trimmed. Copies are served only while the latest heartbeat is within the staleness bound, so all of these
+ * follow that bound.
+ *
+ * @param heartbeat the time between two heartbeats, and between two reads of an idle log
+ */
+public record PublishingPace(Duration heartbeat) {
+
+    /** The rest of the bound is left for distance, clocks and pauses. */
+    private static final int HEARTBEATS_PER_BOUND = 5;
+
+    private static final int POLLS_PER_HEARTBEAT = 5;
+    private static final int HEARTBEATS_PER_TRIM = 10;
+    private static final Duration MIN_HEARTBEAT = Duration.ofMillis(250);
+
+    /** A longer bound is a reserve for outages. It should not make every change arrive later. */
+    private static final Duration MAX_HEARTBEAT = Duration.ofSeconds(1);
+
+    public static PublishingPace of(Duration stalenessBound) {
+        Duration share = stalenessBound.dividedBy(HEARTBEATS_PER_BOUND);
+        return new PublishingPace(Comparators.max(MIN_HEARTBEAT, Comparators.min(share, MAX_HEARTBEAT)));
+    }
+
+    /** Returns the pause between two reads of a log that has changes. */
+    public Duration poll() {
+        return heartbeat.dividedBy(POLLS_PER_HEARTBEAT);
+    }
+
+    Duration trim() {
+        return heartbeat.multipliedBy(HEARTBEATS_PER_TRIM);
+    }
+}
