@@ -42,10 +42,13 @@ public final class PolicyFollower implements AutoCloseable {
     /** A program that publishes a policy gets no confirmation, and relies on its taking effect within a second. */
     private static final Duration TOPIC_EVERY = Duration.ofMillis(250);
 
+    /** A new record ends this pause, and so does a version that etcd has shown first. */
+    private static final Duration MAX_TOPIC_PAUSE = Duration.ofSeconds(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(PolicyFollower.class);
 
     /** A topic that was created anew can end at the same offset, so it is read after this many rounds in any case. */
-    private static final int MAX_SKIPPED_READS = 120;
+    private static final int MAX_SKIPPED_READS = 15;
 
     private final PolicyRegister register;
     private final PolicyReceipts receipts;
@@ -75,6 +78,7 @@ public final class PolicyFollower implements AutoCloseable {
     private int skippedReads;
     private boolean mirrorHasFailed;
     private Runnable afterTopicWasRead = () -> {};
+    private volatile Runnable afterEtcdHasChanged = () -> {};
 
     /** Applies the policies in a process. */
     @FunctionalInterface
@@ -110,8 +114,11 @@ public final class PolicyFollower implements AutoCloseable {
         RunningTask confirming = supervisor.start(Task.every("policies-etcd", ETCD_EVERY, this::followEtcd)
                 .failureMeans("changes of the policies are not confirmed at present"));
         afterTopicWasRead = confirming::wake;
-        supervisor.start(Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
+        RunningTask reading = supervisor.start(Task.every("policies-topic", TOPIC_EVERY, this::followTopic)
+                .idlingUpTo(MAX_TOPIC_PAUSE)
                 .failureMeans("the topic of policies cannot be read or completed at present"));
+        afterEtcdHasChanged = reading::expectWork;
+        supervisor.startLoop("policies-watch", () -> topic.watch(reading::expectWork));
     }
 
     /** Obeys the policies of a store's snapshot, or newer ones, without waiting for a silent server. */
@@ -157,6 +164,7 @@ public final class PolicyFollower implements AutoCloseable {
         try {
             if (!hasSigned() || register.revision() != stored.revision()) {
                 take(register.read());
+                afterEtcdHasChanged.run();
             }
         } catch (ControlPlaneException e) {
             if (withEtcd == Contact.UNTRIED) {
@@ -194,6 +202,8 @@ public final class PolicyFollower implements AutoCloseable {
             if (!known.equals(comparedWithTopic) || ++skippedReads > MAX_SKIPPED_READS || topic.hasChanged()) {
                 readTopic();
                 afterTopicWasRead.run();
+            } else {
+                CurrentTask.reportIdle();
             }
         } catch (KafkaException e) {
             if (withTopic == Contact.UNTRIED) {

@@ -6,6 +6,8 @@ import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.core.Region;
 import io.foreshard.core.policy.PolicyVersion;
 import io.foreshard.core.policy.PublishedPolicies;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.schemas.PlacementPolicy;
 import io.foreshard.schemas.codec.SchemaDirectory;
 import io.foreshard.schemas.codec.SchemaUnavailableException;
 import io.foreshard.schemas.codec.Topic;
@@ -14,7 +16,9 @@ import io.foreshard.schemas.topics.ProducerSettings;
 import io.foreshard.schemas.topics.ReliableProducer;
 import io.foreshard.schemas.topics.TopicChecks;
 import io.foreshard.schemas.topics.TopicFollower;
+import io.foreshard.schemas.topics.TopicHandler;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +85,35 @@ public final class PolicyTopic implements AutoCloseable {
     /** Returns whether the topic ends elsewhere than at the last {@link #read}, or has failed since. */
     synchronized boolean hasChanged() {
         return !ask(this::ends).equals(readUpTo);
+    }
+
+    /**
+     * Waits for new records until the thread is interrupted. It has its own consumer, because the requests of a {@link #read} would queue behind a fetch that
+     * Kafka holds.
+     *
+     * @param onChange is called for each record, and whenever one may have been missed
+     */
+    void watch(Runnable onChange) {
+        var subject = new TopicFollower.Subject<>(client, topic, PlacementPolicy.class, Duration.ZERO);
+        new TopicFollower<>(subject, schemas, new ChangeSignal(onChange), InstantSource.system())
+                .runObserved(CurrentTask::reportProgress, CurrentTask::reportFailure);
+    }
+
+    private record ChangeSignal(Runnable onChange) implements TopicHandler<PlacementPolicy> {
+        @Override
+        public void begin() {
+            onChange.run();
+        }
+
+        @Override
+        public void accept(PlacementPolicy policy) {
+            onChange.run();
+        }
+
+        @Override
+        public void removed(byte[] key) {
+            onChange.run();
+        }
     }
 
     void reportUnlessCompacted() {
