@@ -14,6 +14,10 @@ public final class CurrentTask {
 
     private CurrentTask() {}
 
+    public static boolean isPresent() {
+        return PROGRESS.get() != null;
+    }
+
     /** Reports a completed step, such as a page or a poll. A task that neither does so nor ends its round within ten minutes is hanging. */
     public static void reportProgress() {
         TaskProgress progress = PROGRESS.get();
