@@ -90,7 +90,7 @@ final class EtcdHomeMap implements HomeMap {
 
     @Override
     public CompletableFuture<Home> locate(ItemId item) {
-        Optional<Home> loaded = loaded(item);
+        Optional<Home> loaded = known(item);
         if (loaded.isPresent()) {
             return unlessArrived(item, loaded.get(), StoreClaims.MAX_AGE);
         }
@@ -129,7 +129,7 @@ final class EtcdHomeMap implements HomeMap {
     @Override
     public CompletableFuture<Home> refresh(ItemId item, long minEpoch) {
         Duration maxAge = minEpoch > 0 ? Duration.ZERO : StoreClaims.MAX_AGE;
-        return loaded(item)
+        return known(item)
                 .filter(home -> home.epoch() >= minEpoch)
                 .map(home -> unlessArrived(item, home, maxAge))
                 .orElseGet(() -> mappedOrNearby(item, readMap(item, minEpoch), maxAge)
@@ -139,7 +139,7 @@ final class EtcdHomeMap implements HomeMap {
     @Override
     public CompletableFuture<Home> confirmed(ItemId item, long minEpoch) {
         Duration maxAge = minEpoch > 0 ? Duration.ZERO : StoreClaims.RECENT;
-        Optional<Home> loaded = loaded(item).filter(home -> home.epoch() >= minEpoch);
+        Optional<Home> loaded = known(item).filter(home -> home.epoch() >= minEpoch);
         if (loaded.isPresent()) {
             return unlessArrived(item, loaded.get(), maxAge);
         }
@@ -150,14 +150,14 @@ final class EtcdHomeMap implements HomeMap {
                         () -> FirstAnswer.of(List.of(
                                 FirstAnswer.within(PATIENCE_WITH_STORES, FirstAnswer.of(List.of(mapped, near))),
                                 claimedAnywhere(item, maxAge))))
-                .thenApply(home -> home.or(() -> loaded(item)).orElseThrow(() -> HomeMap.notConfirmed(item)));
+                .thenApply(home -> home.or(() -> known(item)).orElseThrow(() -> HomeMap.notConfirmed(item)));
     }
 
     /** For a customer that is loaded, the stores are asked only if etcd does not answer. */
     private CompletableFuture<Optional<Home>> mappedOrNearby(
             ItemId item, CompletableFuture<Optional<Home>> mapped, Duration maxAge) {
         CompletableFuture<Optional<Home>> inTime = FirstAnswer.within(PATIENCE, mapped);
-        return loaded(item).isPresent() && reader.staleness().isZero()
+        return known(item).isPresent() && reader.staleness().isZero()
                 ? FirstAnswer.orElse(inTime, () -> claimed(nearby, item, maxAge))
                 : FirstAnswer.of(List.of(inTime, claimed(nearby, item, maxAge)));
     }
@@ -166,7 +166,7 @@ final class EtcdHomeMap implements HomeMap {
     private CompletableFuture<Optional<Home>> claimedAnywhere(ItemId item, Duration maxAge) {
         StoreClaims byRule = stores.get(guess(item).partition());
         CompletableFuture<Optional<Home>> unaudited =
-                byRule == null || byRule.isCredible() || loaded(item).isPresent()
+                byRule == null || byRule.isCredible() || known(item).isPresent()
                         ? FirstAnswer.none()
                         : homeOf(FirstAnswer.within(PATIENCE_WITH_STORES, byRule.unaudited(item, maxAge)));
         return FirstAnswer.orElse(claimed(stores.keySet(), item, maxAge), () -> unaudited);
@@ -230,7 +230,8 @@ final class EtcdHomeMap implements HomeMap {
                 });
     }
 
-    private Optional<Home> loaded(ItemId item) {
+    @Override
+    public Optional<Home> known(ItemId item) {
         return reader.peek(item).map(Located::home);
     }
 
@@ -244,7 +245,7 @@ final class EtcdHomeMap implements HomeMap {
     /** Without the map, each request for a lost home would first visit the default partition, and hold up its connection for that round trip. */
     private Home lostHomeOrGuess(ItemId item) {
         return Optional.ofNullable(redirects.getIfPresent(item))
-                .filter(named -> isDown(named) && loaded(item).isEmpty())
+                .filter(named -> isDown(named) && known(item).isEmpty())
                 .orElseGet(() -> guess(item));
     }
 
