@@ -1,5 +1,6 @@
 package io.foreshard.core.window;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -9,27 +10,47 @@ import java.nio.charset.StandardCharsets;
  */
 public final class PackedInput {
 
-    private final byte[] bytes;
+    private final int length;
+
+    /** These are the bytes, eight at a time. Zeros follow them, so that 64 bits can be looked at from any position. */
+    private final long[] words;
+
     private int position;
 
     public PackedInput(byte[] bytes) {
-        this.bytes = bytes.clone();
+        length = bytes.length;
+        words = new long[length / Long.BYTES + 2];
+        int whole = length / Long.BYTES;
+        ByteBuffer.wrap(bytes).asLongBuffer().get(words, 0, whole);
+        for (int i = whole * Long.BYTES; i < length; i++) {
+            words[whole] |= (bytes[i] & 0xffL) << (Long.SIZE - Byte.SIZE * (i % Long.BYTES + 1));
+        }
     }
 
+    /** @param count from 0 to 64 */
     public long bits(int count) {
-        if (position + count > bytes.length * 8) {
-            throw new IllegalArgumentException("stored state of " + bytes.length + " bytes ends early");
-        }
-        long value = 0;
-        for (int left = count; left > 0; ) {
-            int unread = 8 - (position & 7);
-            int taken = Math.min(unread, left);
-            int part = (bytes[position >>> 3] & 0xff) >>> (unread - taken);
-            value = value << taken | (part & ((1 << taken) - 1));
-            position += taken;
-            left -= taken;
-        }
+        long value = leading(peek(), count);
+        skip(count);
         return value;
+    }
+
+    /** Returns the next 64 bits. */
+    private long peek() {
+        int word = position >>> 6;
+        int used = position & 63;
+        // Java takes a shift by 64 for none, so the second word is shifted in two steps.
+        return (words[word] << used) | (words[word + 1] >>> 1 >>> (63 - used));
+    }
+
+    private static long leading(long bits, int count) {
+        return count == 0 ? 0 : bits >>> (Long.SIZE - count);
+    }
+
+    private void skip(int count) {
+        if (position + count > length * Byte.SIZE) {
+            throw new IllegalArgumentException("stored state of " + length + " bytes ends early");
+        }
+        position += count;
     }
 
     /** Reads a version of so many bits, which must be the expected one; {@code what} names the state in the message. */
@@ -91,11 +112,14 @@ public final class PackedInput {
     }
 
     public int rice(int k) {
-        int quotient = 0;
-        while (quotient < PackedOutput.RICE_ESCAPE && flag()) {
-            quotient++;
+        long ahead = peek();
+        int quotient = Long.numberOfLeadingZeros(~ahead);
+        if (quotient >= PackedOutput.RICE_ESCAPE) {
+            skip(PackedOutput.RICE_ESCAPE);
+            return (int) bits(32);
         }
-        return quotient == PackedOutput.RICE_ESCAPE ? (int) bits(32) : (quotient << k) | (int) bits(k);
+        skip(quotient + 1 + k);
+        return (quotient << k) | (int) leading(ahead << (quotient + 1), k);
     }
 
     int[] riceAll(int count) {

@@ -120,12 +120,17 @@ public final class PackedOutput {
         for (int value : values) {
             all |= value;
         }
+        if (all == 0) {
+            return 0;
+        }
+        // A long history repeats few values, so each is priced only once.
+        int[] frequencies = all > 0 && all < values.length ? frequencies(values, all) : null;
         // Where every value fits into the low bits, more of them only cost more.
         int enough = Integer.SIZE - Integer.numberOfLeadingZeros(all);
         int best = 0;
         long bestBits = Long.MAX_VALUE;
         for (int k = 0; k <= Math.min(31, enough); k++) {
-            long bits = riceBits(values, k);
+            long bits = frequencies != null ? riceBitsByFrequency(frequencies, k) : riceBits(values, k);
             if (bits < bestBits) {
                 best = k;
                 bestBits = bits;
@@ -138,10 +143,30 @@ public final class PackedOutput {
     static long riceBits(int[] values, int k) {
         long bits = 0;
         for (int value : values) {
-            int quotient = value >>> k;
-            bits += quotient >= RICE_ESCAPE ? RICE_ESCAPE + 32 : quotient + 1 + k;
+            bits += riceLength(value, k);
         }
         return bits;
+    }
+
+    private static int[] frequencies(int[] values, int maxValue) {
+        int[] frequencies = new int[maxValue + 1];
+        for (int value : values) {
+            frequencies[value]++;
+        }
+        return frequencies;
+    }
+
+    private static long riceBitsByFrequency(int[] frequencies, int k) {
+        long bits = 0;
+        for (int value = 0; value < frequencies.length; value++) {
+            bits += (long) frequencies[value] * riceLength(value, k);
+        }
+        return bits;
+    }
+
+    private static int riceLength(int value, int k) {
+        int quotient = value >>> k;
+        return quotient >= RICE_ESCAPE ? RICE_ESCAPE + 32 : quotient + 1 + k;
     }
 
     /** What was appended so far, zero bits filling the last byte. */
