@@ -11,9 +11,9 @@ import io.foreshard.schemas.ShardMapChange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongToIntFunction;
 import org.apache.flink.api.common.functions.RuntimeContext;
@@ -21,7 +21,6 @@ import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
-import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.TimerService;
 import org.jspecify.annotations.Nullable;
@@ -42,36 +41,29 @@ final class Customer {
     final String id;
     private final Store store;
 
-    /** Those of the agenda until they change: Flink may be writing it to a checkpoint. */
-    private Map<String, Due> items = Map.of();
-
-    private boolean copied;
-    private long timerMillis = CustomerAgenda.NO_TIMER;
+    private CustomerAgenda saved;
+    private DueTimes dues;
+    private long timerMillis;
     private int delayMillis;
     private boolean mapped;
 
-    /** Whether the agenda in the state is another one. */
-    private boolean changed;
-
-    private Customer(String id, Store store, @Nullable CustomerAgenda agenda) {
+    private Customer(String id, Store store, CustomerAgenda agenda) {
         this.id = id;
         this.store = store;
-        if (agenda != null) {
-            items = agenda.items();
-            timerMillis = agenda.timerMillis();
-            delayMillis = agenda.delayMillis();
-            mapped = agenda.mapped();
-        }
+        saved = agenda;
+        dues = agenda.items().open(store.index);
+        timerMillis = agenda.timerMillis();
+        delayMillis = agenda.delayMillis();
+        mapped = agenda.mapped();
     }
 
     /** Flink's state of all customers. */
     static final class Store {
 
         private final ValueState<CustomerAgenda> agendas;
-        private final MapState<String, TrackedItem> items;
-
-        /** As release 0.1 stored them; each is moved when it is needed. */
-        private final MapState<String, byte[]> packedItems;
+        private final StateLayout layout;
+        private final IndexedDueTimes.IndexState index;
+        private final StoredItems items;
 
         /**
          * The shard map's entries, of items and of the customer. Kept as long as the map keeps them, since they are the exceptions. A removed
@@ -81,12 +73,11 @@ final class Customer {
 
         private final ValueState<ShardMapChange> entry;
 
-        Store(RuntimeContext context) {
+        Store(RuntimeContext context, StateLayout layout) {
             agendas = context.getState(AGENDA);
-            items = context.getMapState(new MapStateDescriptor<>(
-                    "tracked-items", context.createSerializer(Types.STRING), new TrackedItemSerializer()));
-            packedItems = context.getMapState(new MapStateDescriptor<>(
-                    "items", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+            this.layout = layout;
+            index = new IndexedDueTimes.IndexState(context);
+            items = new StoredItems(context, layout);
             RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
             itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
             entry = context.getState(new ValueStateDescriptor<>("customer-entry", change));
@@ -94,7 +85,7 @@ final class Customer {
 
         /** @param customerId the current key */
         Customer get(String customerId) throws IOException {
-            return new Customer(customerId, this, agendas.value());
+            return new Customer(customerId, this, Objects.requireNonNullElse(agendas.value(), CustomerAgenda.EMPTY));
         }
     }
 
@@ -110,7 +101,6 @@ final class Customer {
 
     /** Stores a change of the shard map; false if a newer one of this entry is known. */
     boolean apply(ShardMapChange change) throws Exception {
-        changed |= !mapped;
         mapped = true;
         boolean ofItem = change.getScope() == MapScope.ITEM;
         ShardMapChange known = ofItem ? store.itemEntries.get(change.getItemId()) : store.entry.value();
@@ -127,11 +117,7 @@ final class Customer {
 
     /** {@link CustomerAgenda#NO_TIMER} if there are no items. */
     long earliestDue() {
-        long earliest = CustomerAgenda.NO_TIMER;
-        for (Due due : items.values()) {
-            earliest = Math.min(earliest, due.millis());
-        }
-        return earliest;
+        return dues.earliest();
     }
 
     /** Whether an item is due before the timer fires. */
@@ -140,53 +126,41 @@ final class Customer {
     }
 
     /** Makes all items due at a time at the latest. */
-    void advanceTo(long dueMillis) {
-        toChange().replaceAll((itemId, due) -> due.millis() > dueMillis ? due.at(dueMillis) : due);
+    void advanceTo(long dueMillis) throws Exception {
+        for (Map.Entry<String, Due> item : dues.all().entrySet()) {
+            if (item.getValue().millis() > dueMillis) {
+                dues.put(item.getKey(), item.getValue().at(dueMillis));
+            }
+        }
     }
 
-    List<String> itemIds() {
-        return new ArrayList<>(items.keySet());
+    int itemCount() {
+        return dues.size();
+    }
+
+    List<String> itemIds() throws Exception {
+        return new ArrayList<>(dues.all().keySet());
     }
 
     /** Items that are due at a time, in the order of their names. */
-    List<String> dueAt(long millis) {
-        List<String> due = new ArrayList<>(1);
-        items.forEach((itemId, each) -> {
-            if (each.millis() <= millis) {
-                due.add(itemId);
-            }
-        });
-        due.sort(Comparator.naturalOrder());
-        return due;
-    }
-
-    private Map<String, Due> toChange() {
-        items = copied ? items : new LinkedHashMap<>(items);
-        copied = true;
-        changed = true;
-        return items;
+    List<String> dueAt(long millis) throws Exception {
+        return dues.dueAt(millis);
     }
 
     /** Null if the item is not known. */
     @Nullable
-    Due dueOf(String itemId) {
-        return items.get(itemId);
+    Due dueOf(String itemId) throws Exception {
+        return dues.get(itemId);
     }
 
     /** An item that is known, to be {@link #put} if it is changed. */
     TrackedItem item(String itemId) throws Exception {
-        TrackedItem item = store.items.get(itemId);
-        if (item != null) {
-            return item;
-        }
-        byte[] packed = store.packedItems.get(itemId);
-        if (packed == null) {
-            throw new IOException("an item in the agenda has no state");
-        }
-        store.packedItems.remove(itemId);
-        TrackedItem unpacked = TrackedItem.fromBytes(packed);
-        store.items.put(itemId, unpacked);
-        return unpacked;
+        return store.items.get(itemId);
+    }
+
+    /** Returns a copy of an item that is known, whose changes have no effect. */
+    TrackedItem copyOf(String itemId) throws Exception {
+        return store.items.copyOf(itemId);
     }
 
     void put(String itemId, TrackedItem item, Due due) throws Exception {
@@ -194,23 +168,20 @@ final class Customer {
         schedule(itemId, due);
     }
 
-    void schedule(String itemId, Due due) {
-        if (!due.equals(items.get(itemId))) {
-            toChange().put(itemId, due);
-        }
+    void schedule(String itemId, Due due) throws Exception {
+        dues.put(itemId, due);
     }
 
     void forget(String itemId) throws Exception {
-        toChange().remove(itemId);
+        dues.remove(itemId);
         store.items.remove(itemId);
-        store.packedItems.remove(itemId);
     }
 
     /** Forgets all items. The entries that the shard map still has are kept, since a customer of the same id would live there. */
     void erase() throws Exception {
-        toChange().clear();
+        dues = new ListedDueTimes(Map.of());
         store.items.clear();
-        store.packedItems.clear();
+        store.index.clear();
         List<ShardMapChange> entries = new ArrayList<>();
         store.itemEntries.values().forEach(entries::add);
         Optional.ofNullable(store.entry.value()).ifPresent(entries::add);
@@ -229,12 +200,11 @@ final class Customer {
             store.entry.clear();
         }
         mapped = store.entry.value() != null || !store.itemEntries.isEmpty();
-        changed = true;
     }
 
     /** Returns the ids of at most so many items, the most recently used one first. */
-    List<String> usedLast(int limit) {
-        return items.entrySet().stream()
+    List<String> usedLast(int limit) throws Exception {
+        return dues.all().entrySet().stream()
                 .sorted(BY_AGE.reversed())
                 .limit(limit)
                 .map(Map.Entry::getKey)
@@ -243,11 +213,13 @@ final class Customer {
 
     /** Forgets the least recently used items if there are more than a maximum; returns how many. */
     int limitTo(int maximumItems) throws Exception {
-        if (items.size() <= maximumItems) {
+        if (dues.size() <= maximumItems) {
             return 0;
         }
-        List<String> byAge =
-                items.entrySet().stream().sorted(BY_AGE).map(Map.Entry::getKey).toList();
+        List<String> byAge = dues.all().entrySet().stream()
+                .sorted(BY_AGE)
+                .map(Map.Entry::getKey)
+                .toList();
         int forgotten = Math.min(Math.max(1, maximumItems / FORGOTTEN_SHARE), byAge.size() - 1);
         for (String itemId : byAge.subList(0, forgotten)) {
             forget(itemId);
@@ -257,7 +229,6 @@ final class Customer {
 
     void timerFired() {
         timerMillis = CustomerAgenda.NO_TIMER;
-        changed = true;
     }
 
     /**
@@ -265,7 +236,7 @@ final class Customer {
      *
      * @param delayOf returns the delay of a new timer for a window's end
      */
-    void save(TimerService timers, LongToIntFunction delayOf) throws IOException {
+    void save(TimerService timers, LongToIntFunction delayOf) throws Exception {
         long due = earliestDue();
         if (due != timerMillis) {
             if (timerMillis != CustomerAgenda.NO_TIMER) {
@@ -276,22 +247,26 @@ final class Customer {
                 timers.registerEventTimeTimer(due - 1 + delayMillis);
             }
             timerMillis = due;
-            changed = true;
         }
         save();
     }
 
-    /** Leaves the timer as it is. The agenda is as long as the customer has items, so it is written only if it changed. */
-    void save() throws IOException {
-        if (!changed) {
+    /** Leaves the timer as it is. Most accesses do not change the agenda, which is then not written. */
+    void save() throws Exception {
+        if (dues instanceof ListedDueTimes
+                && dues.size() > ListedDueTimes.MAX_ITEMS
+                && store.layout == StateLayout.SPLIT) {
+            dues = IndexedDueTimes.of(store.index, dues.all());
+        }
+        CustomerAgenda agenda = new CustomerAgenda(timerMillis, delayMillis, mapped, dues.save());
+        if (agenda.equals(saved)) {
             return;
         }
-        changed = false;
-        copied = false;
-        if (items.isEmpty() && !mapped) {
+        saved = agenda;
+        if (dues.size() == 0 && !mapped) {
             store.agendas.clear();
         } else {
-            store.agendas.update(new CustomerAgenda(timerMillis, delayMillis, mapped, items));
+            store.agendas.update(agenda);
         }
     }
 }

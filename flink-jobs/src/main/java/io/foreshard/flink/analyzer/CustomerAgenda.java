@@ -10,17 +10,43 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
 /**
- * What is known of a customer without reading the items: small, so that many silent items cost next to nothing. Immutable.
+ * What is known of a customer without reading the items. Every access reads it, so its size is bounded. Immutable.
  *
  * @param timerMillis what the customer's one timer is set for; {@link #NO_TIMER} if there is none
  * @param delayMillis how much later that timer fires; see {@link Stagger}
  * @param mapped whether the shard map has, or had, entries of the customer
  * @param items when each one is due
  */
-record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<String, Due> items) {
+record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, StoredDues items) {
 
     static final long NO_TIMER = Long.MAX_VALUE;
     static final ValueType<CustomerAgenda> TYPE = ValueType.of(CustomerAgenda.class, new Codec());
+
+    /** This is the agenda of a customer of which nothing is stored. */
+    static final CustomerAgenda EMPTY = new CustomerAgenda(NO_TIMER, 0, false, new DueList(Map.of()));
+
+    /** What the agenda holds of the customer's {@link DueTimes}. */
+    sealed interface StoredDues {
+
+        DueTimes open(IndexedDueTimes.IndexState index);
+    }
+
+    record DueList(Map<String, Due> dues) implements StoredDues {
+
+        @Override
+        public DueTimes open(IndexedDueTimes.IndexState index) {
+            return new ListedDueTimes(dues);
+        }
+    }
+
+    /** @param nextRank the {@linkplain RankedDue rank} of the next new item */
+    record IndexSummary(int size, long nextRank, long earliestMillis) implements StoredDues {
+
+        @Override
+        public DueTimes open(IndexedDueTimes.IndexState index) {
+            return new IndexedDueTimes(index, this);
+        }
+    }
 
     /**
      * The timer's time is stored as its complement: release 0.1 stored it as it is, but its timers lie where a function cannot read them, so a
@@ -35,22 +61,41 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
 
         private static final int DELAYED = 2;
         private static final int EXPIRING = 4;
+        private static final int INDEXED = 8;
 
         @Override
         public void write(CustomerAgenda agenda, DataOutputView out) throws IOException {
             out.writeLong(~agenda.timerMillis);
-            boolean expiring = agenda.items.values().stream().anyMatch(due -> due.forgetAtMillis() != Due.NO_END);
-            out.writeByte(
-                    (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | (expiring ? EXPIRING : 0));
+            int flags = (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | flagsOf(agenda.items);
+            out.writeByte(flags);
             if (agenda.delayMillis > 0) {
                 out.writeInt(agenda.delayMillis);
             }
-            out.writeInt(agenda.items.size());
-            for (Map.Entry<String, Due> entry : agenda.items.entrySet()) {
+            if (agenda.items instanceof DueList listed) {
+                writeListed(listed, flags, out);
+            } else if (agenda.items instanceof IndexSummary indexed) {
+                out.writeInt(indexed.size());
+                out.writeLong(indexed.nextRank());
+                out.writeLong(indexed.earliestMillis());
+            }
+        }
+
+        private static int flagsOf(StoredDues items) {
+            if (items instanceof DueList listed) {
+                return listed.dues().values().stream().anyMatch(due -> due.forgetAtMillis() != Due.NO_END)
+                        ? EXPIRING
+                        : 0;
+            }
+            return INDEXED;
+        }
+
+        private static void writeListed(DueList listed, int flags, DataOutputView out) throws IOException {
+            out.writeInt(listed.dues().size());
+            for (Map.Entry<String, Due> entry : listed.dues().entrySet()) {
                 out.writeUTF(entry.getKey());
                 out.writeLong(entry.getValue().millis());
                 out.writeLong(entry.getValue().lastAccessMillis());
-                if (expiring) {
+                if ((flags & EXPIRING) != 0) {
                     out.writeLong(entry.getValue().forgetAtMillis());
                 }
             }
@@ -62,14 +107,20 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, Map<Str
             long timer = stored < 0 ? ~stored : NO_TIMER;
             int flags = in.readByte();
             int delay = (flags & DELAYED) != 0 ? in.readInt() : 0;
-            int size = in.readInt();
-            Map<String, Due> items = new LinkedHashMap<>();
-            for (int i = 0; i < size; i++) {
-                items.put(
+            StoredDues items = (flags & INDEXED) != 0
+                    ? new IndexSummary(in.readInt(), in.readLong(), in.readLong())
+                    : readListed(flags, in);
+            return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, items);
+        }
+
+        private static DueList readListed(int flags, DataInputView in) throws IOException {
+            Map<String, Due> dues = new LinkedHashMap<>();
+            for (int left = in.readInt(); left > 0; left--) {
+                dues.put(
                         in.readUTF(),
                         new Due(in.readLong(), in.readLong(), (flags & EXPIRING) != 0 ? in.readLong() : Due.NO_END));
             }
-            return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, items);
+            return new DueList(dues);
         }
     }
 }

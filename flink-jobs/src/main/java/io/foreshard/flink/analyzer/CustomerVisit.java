@@ -143,7 +143,7 @@ record CustomerVisit(
         List<ItemDemand> demands = new ArrayList<>();
         for (String itemId : wanted == null ? customer.usedLast(Queries.MAX_ITEMS) : List.of(wanted)) {
             if (customer.dueOf(itemId) != null) {
-                TrackedItem copy = TrackedItem.fromBytes(item(itemId).toBytes());
+                TrackedItem copy = inPresentWindows(customer.copyOf(itemId));
                 demands.add(evaluation.describe(context(itemId, copy, rule)));
             }
         }
@@ -188,7 +188,10 @@ record CustomerVisit(
     }
 
     private TrackedItem item(String itemId) throws Exception {
-        TrackedItem item = customer.item(itemId);
+        return inPresentWindows(customer.item(itemId));
+    }
+
+    private TrackedItem inPresentWindows(TrackedItem item) {
         if (!evaluation.hasShorterWindows(item, moment)) {
             return item;
         }

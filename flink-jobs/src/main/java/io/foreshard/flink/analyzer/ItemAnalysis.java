@@ -17,7 +17,6 @@ import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
-import java.io.IOException;
 import java.util.List;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ListState;
@@ -48,6 +47,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     private final AnalyzerSettings settings;
     private final HomeSource homes;
+    private final StateLayout layout;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
     private transient Directives directives;
@@ -61,8 +61,13 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private transient long searchedUpTo;
 
     ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
+        this(settings, homes, StateLayout.SPLIT);
+    }
+
+    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLayout layout) {
         this.settings = settings;
         this.homes = homes;
+        this.layout = layout;
     }
 
     /** Every instance gets the profiles of all, since there may be more or fewer of them than before. */
@@ -88,7 +93,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     @Override
     public void open(OpenContext context) {
-        customers = new Customer.Store(getRuntimeContext());
+        customers = new Customer.Store(getRuntimeContext(), layout);
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
         stagger = new Stagger(settings);
         searchedUpTo = Long.MIN_VALUE;
@@ -117,7 +122,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
         save(visit, context.timerService());
     }
 
-    private void save(CustomerVisit visit, TimerService timers) throws IOException {
+    private void save(CustomerVisit visit, TimerService timers) throws Exception {
         visit.customer().save(timers, windowEnd -> stagger.nextDelayMillis(windowEnd, visit.moment()));
     }
 
@@ -134,7 +139,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private void answer(CustomerQuery query, CustomerVisit visit, ReadOnlyContext context) throws Exception {
         CustomerReport.Builder report = Queries.report(
                         query, ReportingJob.ANALYZER, context.timerService(), settings.timeScale())
-                .setItemCount(visit.customer().itemIds().size());
+                .setItemCount(visit.customer().itemCount());
         if (query.getKind() == QueryKind.ERASE) {
             long eventMillis = settings.timeScale().toEventMillis(query.getTimestamp());
             erasures.add(query.getCustomerId(), eventMillis, context.currentProcessingTime());

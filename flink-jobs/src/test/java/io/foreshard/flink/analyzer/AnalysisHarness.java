@@ -64,7 +64,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     static AnalysisHarness open(ForeshardConfiguration configuration) throws Exception {
-        return open(create(configuration, 0, new HashMapStateBackend()));
+        return open(create(configuration, 0, new HashMapStateBackend(), StateLayout.SPLIT));
     }
 
     private static AnalysisHarness open(AnalysisHarness created) throws Exception {
@@ -74,7 +74,21 @@ public final class AnalysisHarness implements AutoCloseable {
 
     /** With state in RocksDB, which keeps copies: what is changed and not put back is lost. */
     static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
-        return open(create(TestConfiguration.with(settings), 0, new EmbeddedRocksDBStateBackend()));
+        return open(settings, new EmbeddedRocksDBStateBackend(), StateLayout.SPLIT);
+    }
+
+    static AnalysisHarness open(Map<String, ?> settings, StateBackend state, StateLayout layout) throws Exception {
+        return open(create(TestConfiguration.with(settings), 0, state, layout));
+    }
+
+    /** Closes this instance, and returns one that continues from its snapshot. */
+    AnalysisHarness restart(Map<String, ?> settings, StateBackend state, StateLayout layout) throws Exception {
+        AnalysisHarness next = create(TestConfiguration.with(settings), offset, state, layout);
+        next.harness.initializeState(snapshot());
+        next.harness.open();
+        next.clock(harness.getProcessingTime());
+        close();
+        return next;
     }
 
     /** Goes on from a snapshot. */
@@ -86,19 +100,20 @@ public final class AnalysisHarness implements AutoCloseable {
     static AnalysisHarness restore(
             ForeshardConfiguration configuration, OperatorSubtaskState state, long offset, long clock)
             throws Exception {
-        AnalysisHarness restored = create(configuration, offset, new HashMapStateBackend());
+        AnalysisHarness restored = create(configuration, offset, new HashMapStateBackend(), StateLayout.SPLIT);
         restored.harness.initializeState(state);
         restored.harness.open();
         restored.clock(clock);
         return restored;
     }
 
-    private static AnalysisHarness create(ForeshardConfiguration configuration, long offset, StateBackend state)
+    private static AnalysisHarness create(
+            ForeshardConfiguration configuration, long offset, StateBackend state, StateLayout layout)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
         var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>>(
                 new CoBroadcastWithKeyedOperator<>(
-                        new ItemAnalysis(given, HomeSource.of(configuration)), List.of(Directives.states())),
+                        new ItemAnalysis(given, HomeSource.of(configuration), layout), List.of(Directives.states())),
                 Signal::customerId,
                 null,
                 BasicTypeInfo.STRING_TYPE_INFO,
@@ -223,6 +238,18 @@ public final class AnalysisHarness implements AutoCloseable {
         }
         published.addAll(scores());
         harness.getOutput().clear();
+        return published;
+    }
+
+    /** Returns the records of all outputs since the last call, with their headers, and forgets them. */
+    List<Object> takeAll() {
+        List<Object> published = new ArrayList<>(scoresWithHeaders());
+        harness.getOutput().clear();
+        for (OutputTag<?> tag : List.of(ItemAnalysis.RUNS, ItemAnalysis.ANOMALIES, Queries.REPORTS)) {
+            if (published.addAll(side(tag))) {
+                harness.getSideOutput(tag).clear();
+            }
+        }
         return published;
     }
 

@@ -31,6 +31,7 @@ import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.Operation;
+import io.foreshard.schemas.QueryKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -381,8 +382,7 @@ class ItemAnalysisHarnessTest {
             analysis.access("anna", "item99", EUROPE, START + 100 * MINUTE);
             analysis.access("anna", "item0", EUROPE, START + 101 * MINUTE);
             assertEquals(scores + 1, analysis.scores().size(), "item99 was known, item0 was new again");
-            // Each item has a state and an agenda; the customer has a count and a timer.
-            assertTrue(analysis.stateEntries() <= 4, "entries by state and key: " + analysis.stateEntries());
+            assertEquals(16, analysis.ask(QueryKind.EXPLAIN, "anna").getItemCount());
         }
     }
 
@@ -408,7 +408,7 @@ class ItemAnalysisHarnessTest {
         }
     }
 
-    /** A customer's agenda has all items, so it is not written for each access of a busy one. */
+    /** This spares most accesses of a busy item a write. */
     @Test
     void anItemIsDueAsBeforeAfterMostAccesses() {
         ItemEvaluation evaluation = new ItemEvaluation(

@@ -4,6 +4,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.Evidence.Occasion;
 import io.foreshard.core.anomaly.Excursion.Hold;
 import io.foreshard.core.forecast.ClosedWindow;
+import io.foreshard.core.forecast.CountMoments;
 import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.window.PackedOutput;
 import io.foreshard.core.window.WindowSize;
@@ -58,6 +59,9 @@ public final class ItemAlarms {
 
         /** Returns the prediction for the open window. */
         PredictiveDistribution next();
+
+        /** Returns the moments of that prediction, which may be known without the models. */
+        CountMoments nextMoments();
 
         WeeklyHabits habits();
 
@@ -275,7 +279,7 @@ public final class ItemAlarms {
 
     /** The count of the open window can only grow, so it is compared with the forecast of the whole window. */
     private List<Anomaly> spike(Subject subject, RegionWatch watch, Accesses accesses) {
-        double nats = watch.rise.value() + watch.riseOver(subject.next()).of(accesses.total());
+        double nats = watch.rise.value() + RateRatio.rise(subject.nextMoments()).of(accesses.total());
         Trial trial = spikes(subject.item(), watch);
         if (nats < trial.threshold(subject.calibrator())) {
             return List.of();

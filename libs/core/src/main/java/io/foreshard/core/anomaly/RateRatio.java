@@ -1,5 +1,6 @@
 package io.foreshard.core.anomaly;
 
+import io.foreshard.core.forecast.CountMoments;
 import io.foreshard.core.forecast.Logarithm;
 import io.foreshard.core.forecast.PredictiveDistribution;
 
@@ -39,6 +40,10 @@ record RateRatio(double slope, double offset) {
 
     /** For more accesses than predicted. */
     static RateRatio rise(PredictiveDistribution predicted) {
+        return rise(CountMoments.of(predicted));
+    }
+
+    static RateRatio rise(CountMoments predicted) {
         if (predicted.mean() <= MIN_MEAN && predicted.variance() <= MIN_MEAN) {
             return MIN;
         }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What is kept of one item's demand from one region: its history and the state of every model. Changed by
  * {@link DemandForecaster} only. Not thread-safe.
  */
-public final class DemandSeries {
+public final class DemandSeries implements CountedSeries {
 
     static final double FAST_HALF_LIFE = 12;
     static final double SLOW_HALF_LIFE = 96;
@@ -70,7 +70,17 @@ public final class DemandSeries {
         return history;
     }
 
-    /** The first window that is not closed yet. */
+    @Override
+    public int total(long window) {
+        return history.total(window);
+    }
+
+    @Override
+    public long lastActiveBefore(long window) {
+        return history.lastActiveBefore(window);
+    }
+
+    @Override
     public long nextWindow() {
         return next;
     }
@@ -86,6 +96,7 @@ public final class DemandSeries {
     }
 
     /** Adds accesses; those of a closed window correct it as long as the history holds it. */
+    @Override
     public RegionHistory.Added add(long window, int reads, int writes) {
         long oldest = history.firstWindow();
         RegionHistory.Added added = history.add(window, reads, writes);

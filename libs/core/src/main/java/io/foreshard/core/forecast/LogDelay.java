@@ -40,6 +40,11 @@ final class LogDelay {
         }
     }
 
+    void copyFrom(LogDelay other) {
+        windows = other.windows;
+        punctualWindows = other.punctualWindows;
+    }
+
     void writeTo(PackedOutput out) {
         out.flag(windows > 0);
         if (windows > 0) {

@@ -1,17 +1,17 @@
 package io.foreshard.core.mobility;
 
-import static java.util.Objects.requireNonNull;
-
 import io.foreshard.core.Home;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.anomaly.Anomaly;
 import io.foreshard.core.anomaly.ItemAlarms;
 import io.foreshard.core.anomaly.Outliers;
+import io.foreshard.core.forecast.CountedSeries;
 import io.foreshard.core.forecast.DemandForecast;
 import io.foreshard.core.forecast.DemandForecaster;
 import io.foreshard.core.forecast.DemandSeries;
 import io.foreshard.core.forecast.ForecastOptions;
+import io.foreshard.core.forecast.OpenCounts;
 import io.foreshard.core.forecast.PredictiveDistribution;
 import io.foreshard.core.forecast.RegionForecast;
 import io.foreshard.core.mobility.Outlook.RegionDemand;
@@ -92,29 +92,39 @@ public final class ItemAnalyzer {
             throw new IllegalArgumentException("accesses from " + accesses.firstMillis() + " to "
                     + accesses.lastMillis() + ": expected one window");
         }
-        DemandSeries known = state.series.get(region);
-        DemandSeries series = known != null ? known : forecaster(region).start(window, population.prior());
-        closeWhatWouldBeDropped(region, series, window);
+        CountedSeries series = seriesToCount(state, region, window, population);
         if (series.add(window, accesses.reads(), accesses.writes()) == RegionHistory.Added.TOO_LATE) {
             return AccessFacts.TOO_LATE;
-        }
-        if (known == null) {
-            state.begin(region, series);
         }
         boolean newItem = state.accesses == 0;
         List<RunChange> runs = state.runs.add(accesses);
         List<Anomaly> anomalies = alarms.access(
-                subject(state, region, series, population),
+                subject(state, region, population),
                 new ItemAlarms.Accesses(
                         region,
                         accesses.firstMillis(),
                         accesses.lastMillis(),
                         accesses.count(),
                         state.accesses,
-                        series.history().total(window),
+                        series.total(window),
                         window == series.nextWindow()));
         state.accesses += accesses.count();
         return new AccessFacts(newItem, false, runs, anomalies);
+    }
+
+    /** Detached models are loaded for a new region, for a closed window, and for one so far ahead that open windows would leave the history. */
+    private CountedSeries seriesToCount(ItemState state, Region region, long window, PopulationProfile population) {
+        OpenCounts open = state.series.standIn(region);
+        if (open != null && window >= open.nextWindow() && window < open.nextWindow() + options.historyWindows()) {
+            return open;
+        }
+        DemandSeries series = state.series.whole().get(region);
+        if (series == null) {
+            series = forecaster(region).start(window, population.prior());
+            state.begin(region, series);
+        }
+        closeWhatWouldBeDropped(region, series, window);
+        return series;
     }
 
     /**
@@ -141,8 +151,7 @@ public final class ItemAnalyzer {
             return Optional.empty();
         }
         long window = options.windowSize().indexOf(accesses.lastMillis());
-        long count =
-                requireNonNull(state.series.get(accesses.region())).history().total(window);
+        long count = state.series.counted(accesses.region()).total(window);
         long before = count - accesses.count();
         long milestone = Run.milestoneOf(count);
         return before <= 0 || (remote && milestone > before)
@@ -165,12 +174,12 @@ public final class ItemAnalyzer {
      * @param populations learn from what the windows held
      */
     public List<Anomaly> closeWindows(ItemState state, long upToWindow, PopulationProfiles populations) {
-        if (upToWindow <= state.closedBefore) {
+        if (upToWindow <= state.closedBefore || !state.series.reach(upToWindow)) {
             return List.of();
         }
         List<Anomaly> anomalies = new ArrayList<>();
         long maxClosed = 0;
-        for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
+        for (Map.Entry<Region, DemandSeries> entry : state.series.whole().entrySet()) {
             Region region = entry.getKey();
             DemandSeries series = entry.getValue();
             long open = series.nextWindow();
@@ -183,7 +192,7 @@ public final class ItemAnalyzer {
                     state.watch,
                     maxClosed,
                     region -> outlook(state, region),
-                    populations.of(state.series.firstKey()).alarms());
+                    populations.of(state.series.whole().firstKey()).alarms());
         }
         return anomalies;
     }
@@ -196,7 +205,7 @@ public final class ItemAnalyzer {
             PopulationProfile population,
             List<Anomaly> anomalies) {
         long begin = series.nextWindow() - series.closedWindows();
-        JudgedRegion subject = subject(state, region, series, population);
+        JudgedRegion subject = subject(state, region, population);
         forecaster(region).closeReported(series, upToWindow, closed -> {
             for (int i = closed.windows() - 1; i >= 0; i--) {
                 population.observe(closed.window() - i - begin, closed.observed());
@@ -206,12 +215,12 @@ public final class ItemAnalyzer {
         });
     }
 
-    private JudgedRegion subject(ItemState state, Region region, DemandSeries series, PopulationProfile population) {
-        return new JudgedRegion(state, region, series, forecaster(region), population.alarms());
+    private JudgedRegion subject(ItemState state, Region region, PopulationProfile population) {
+        return new JudgedRegion(state, region, forecaster(region), population.alarms());
     }
 
     private ItemAlarms.Outlook outlook(ItemState state, Region region) {
-        DemandSeries series = requireNonNull(state.series.get(region));
+        DemandSeries series = state.series.whole(region);
         return new ItemAlarms.Outlook(forecaster(region).next(series), series.closedWindows());
     }
 
@@ -273,7 +282,7 @@ public final class ItemAnalyzer {
         double demand = 0;
         List<RegionDemand> demands = new ArrayList<>(2);
         List<RegionForecast> means = new ArrayList<>(2);
-        for (Map.Entry<Region, DemandSeries> entry : state.series.entrySet()) {
+        for (Map.Entry<Region, DemandSeries> entry : state.series.whole().entrySet()) {
             Region region = entry.getKey();
             if (topology.contains(region)) {
                 DemandSeries series = entry.getValue();

@@ -2,6 +2,7 @@ package io.foreshard.core.mobility;
 
 import io.foreshard.core.Region;
 import io.foreshard.core.anomaly.ItemWatch;
+import io.foreshard.core.forecast.CountedSeries;
 import io.foreshard.core.forecast.DemandSeries;
 import io.foreshard.core.window.PackedInput;
 import io.foreshard.core.window.PackedOutput;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -31,9 +33,7 @@ public final class ItemState {
 
     static final int MAX_REGIONS = 1024;
 
-    /** Ordered by name: then sums are the same after a restore. */
-    final SortedMap<Region, DemandSeries> series = new TreeMap<>();
-
+    ItemSeries series = new ItemSeries(new ItemModels());
     final RunTracker runs = new RunTracker();
     ItemWatch watch = new ItemWatch();
     final AccessPrice price = new AccessPrice();
@@ -44,6 +44,20 @@ public final class ItemState {
 
     /** The state of an item that was never accessed. */
     public ItemState() {}
+
+    /**
+     * Takes the history and the models out of this state, so that they can be stored apart. What remains suffices to count most accesses.
+     *
+     * @return empty if they have not been loaded since they were last detached, and so are unchanged
+     */
+    public Optional<ItemModels> detachModels() {
+        return series.detach();
+    }
+
+    /** Names where the models that were detached last are found. They are asked for only when they are needed, and at most once. */
+    public void loadModelsFrom(Supplier<ItemModels> stored) {
+        series.loadFrom(stored);
+    }
 
     /** The latest run, absent before the first access. */
     public Optional<Run> currentRun() {
@@ -83,32 +97,33 @@ public final class ItemState {
     /** Returns for each region that has asked for the item its accesses in so many windows, beginning with the given one. */
     public SortedMap<Region, List<Integer>> counts(long firstWindow, int windows) {
         SortedMap<Region, List<Integer>> counts = new TreeMap<>();
-        series.forEach((region, demand) -> counts.put(
-                region,
-                LongStream.range(firstWindow, firstWindow + windows)
-                        .mapToObj(demand.history()::total)
-                        .toList()));
+        series.whole()
+                .forEach((region, demand) -> counts.put(
+                        region,
+                        LongStream.range(firstWindow, firstWindow + windows)
+                                .mapToObj(demand.history()::total)
+                                .toList()));
         return counts;
     }
 
     /** Names the fitted model of a region for people, if that is the one that forecasts. */
     public Optional<String> describeFittedModel(Region region) {
-        return Optional.ofNullable(series.get(region)).flatMap(DemandSeries::describeFittedModel);
+        return Optional.ofNullable(series.whole().get(region)).flatMap(DemandSeries::describeFittedModel);
     }
 
     /** The first window that is not closed for every region; empty before the first access. */
     public OptionalLong firstOpenWindow() {
         long first = Long.MAX_VALUE;
-        for (DemandSeries demand : series.values()) {
+        for (CountedSeries demand : series.counted().values()) {
             first = Math.min(first, demand.nextWindow());
         }
-        return series.isEmpty() ? OptionalLong.empty() : OptionalLong.of(first);
+        return series.counted().isEmpty() ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     /** The first window of which anything is known, from whatever region; {@code Long.MAX_VALUE} before the first access. */
     long knownSince() {
         long first = Long.MAX_VALUE;
-        for (DemandSeries demand : series.values()) {
+        for (DemandSeries demand : series.whole().values()) {
             first = Math.min(first, demand.history().firstWindow());
         }
         return first;
@@ -116,22 +131,18 @@ public final class ItemState {
 
     /** Adds a region that was never seen, whose first window may lie before those that are closed for the others. */
     void begin(Region region, DemandSeries demand) {
-        series.put(region, demand);
+        series.whole().put(region, demand);
         closedBefore = Math.min(closedBefore, demand.nextWindow());
     }
 
-    /** This state, packed, with its version in front. */
+    /** This state, packed, with its version in front. Models that are detached are left out. */
     public byte[] toBytes() {
         PackedOutput out = new PackedOutput();
         out.bits(VERSION, 8);
         out.varint(accesses);
         runs.writeTo(out);
-        out.varint(series.size());
-        series.forEach((region, demand) -> {
-            out.text(region.name());
-            demand.writeTo(out);
-        });
-        watch.writeTo(out, series.keySet());
+        series.writeTo(out);
+        watch.writeTo(out, series.counted().keySet());
         price.writeTo(out);
         firstOpenWindow().ifPresent(open -> watch.writeFiguresTo(out, open));
         return out.toByteArray();
@@ -151,12 +162,8 @@ public final class ItemState {
         ItemState state = new ItemState();
         state.accesses = in.varint();
         state.runs.readFrom(in, version > WITHOUT_BUFFER);
-        int regions = in.count(MAX_REGIONS);
-        for (int i = 0; i < regions; i++) {
-            Region region = new Region(in.text());
-            state.series.put(region, DemandSeries.readFrom(in));
-        }
-        state.watch = ItemWatch.readFrom(in, state.series.keySet());
+        state.series = version > WITHOUT_FIGURES ? ItemSeries.readFrom(in) : new ItemSeries(ItemModels.readFrom(in));
+        state.watch = ItemWatch.readFrom(in, state.series.counted().keySet());
         if (version > WITHOUT_PRICE) {
             state.price.readFrom(in);
         }

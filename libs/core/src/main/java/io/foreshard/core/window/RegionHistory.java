@@ -55,10 +55,7 @@ public final class RegionHistory {
         }
         advanceTo(window);
         first = Math.min(first, window);
-        int at = find(window);
-        if (at < 0) {
-            at = insert(-at - 1, window);
-        }
+        int at = findOrInsert(window);
         reads[at] = saturatedSum(reads[at], readCount);
         writes[at] = saturatedSum(writes[at], writeCount);
         return Added.COUNTED;
@@ -92,6 +89,30 @@ public final class RegionHistory {
             int keptWrites = (int) Math.round((double) writes[at] * limit / total);
             writes[at] = keptWrites;
             reads[at] = limit - keptWrites;
+        }
+    }
+
+    /** Returns a copy that spans the same windows, but holds the accesses only from this one on. */
+    public RegionHistory tailFrom(long window) {
+        RegionHistory tail = new RegionHistory(capacity, first);
+        tail.newest = newest;
+        int at = find(Math.max(first, window));
+        tail.copyEntries(this, at < 0 ? -at - 1 : at);
+        return tail;
+    }
+
+    /** Takes over what was added to a {@linkplain #tailFrom tail} of this history. */
+    public void adoptTail(RegionHistory tail) {
+        advanceTo(tail.newest);
+        first = tail.first;
+        copyEntries(tail, 0);
+    }
+
+    private void copyEntries(RegionHistory source, int fromIndex) {
+        for (int i = fromIndex; i < source.size; i++) {
+            int at = findOrInsert(source.windows[i]);
+            reads[at] = source.reads[i];
+            writes[at] = source.writes[i];
         }
     }
 
@@ -250,6 +271,11 @@ public final class RegionHistory {
         // items.
         int first = (int) Math.max(0, size - 1 - (windows[size - 1] - window));
         return windows[first] == window ? first : Arrays.binarySearch(windows, first, size - 1, window);
+    }
+
+    private int findOrInsert(long window) {
+        int at = find(window);
+        return at < 0 ? insert(-at - 1, window) : at;
     }
 
     private int insert(int at, long window) {
