@@ -1,5 +1,7 @@
 package io.foreshard.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.foreshard.cli.erase.EraseCommand;
 import io.foreshard.cli.inspect.ExplainCommand;
 import io.foreshard.cli.inspect.HistoryCommand;
@@ -30,18 +32,23 @@ import io.foreshard.schemas.topics.MissingRight;
 import io.foreshard.whatif.WhatIf;
 import io.foreshard.whatif.analyze.Analyze;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Entry point of the command line; every error is one message on standard error and exit code 1 or 2. */
 @Command(
         name = "foreshard",
         mixinStandardHelpOptions = true,
-        description = "Sets up, inspects and controls a Foreshard deployment.",
-        subcommands = {
+        description = "Sets up, inspects and controls a Foreshard deployment.")
+public final class Foreshard {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             Analyze.class,
             WhatIf.class,
             Checkup.Init.class,
@@ -70,25 +77,58 @@ import picocli.CommandLine.Command;
             ReloadCommand.class,
             EpochsCommand.class,
             LedgerCommand.class,
-            TailCommand.class
-        })
-public final class Foreshard {
+            TailCommand.class);
+
+    private static final Set<String> HELP_AND_VERSION = Set.of("-h", "--help", "-V", "--version");
 
     private Foreshard() {}
 
     public static void main(String[] arguments) {
         Service.logWith("log4j2-cli.xml");
-        System.exit(commandLine().execute(arguments));
+        System.exit(commandLineFor(arguments).execute(arguments));
     }
 
     /** Runs one command in this process, and writes all its output to one place; returns the exit code. */
     public static int run(PrintWriter out, String... arguments) {
-        return commandLine().setOut(out).setErr(out).execute(arguments);
+        return commandLineFor(arguments).setOut(out).setErr(out).execute(arguments);
     }
 
     /** For programs that need more than {@link #run}. */
     public static CommandLine commandLine() {
-        return VersionProvider.on(CommandGroups.on(new CommandLine(new Foreshard())))
+        return withCommands(COMMANDS);
+    }
+
+    /** To find a command's options, picocli loads every class that its fields and methods name. So only the command that is called is built. */
+    private static CommandLine commandLineFor(String... arguments) {
+        if (arguments.length == 0) {
+            return commandLine();
+        }
+        if (HELP_AND_VERSION.containsAll(List.of(arguments))) {
+            return withCommands(COMMANDS.stream().map(Foreshard::summaryOf).toList());
+        }
+        return COMMANDS.stream()
+                .filter(command -> declarationOf(command).name().equals(arguments[0]))
+                .findFirst()
+                .map(called -> withCommands(List.of(called)))
+                .orElseGet(Foreshard::commandLine);
+    }
+
+    /** Returns as much of a command as the list of commands shows. */
+    private static CommandSpec summaryOf(Class<?> command) {
+        Command declared = declarationOf(command);
+        CommandSpec summary = CommandSpec.create().name(declared.name()).aliases(declared.aliases());
+        summary.usageMessage().header(declared.header()).description(declared.description());
+        return summary;
+    }
+
+    private static Command declarationOf(Class<?> command) {
+        return requireNonNull(command.getAnnotation(Command.class));
+    }
+
+    private static CommandLine withCommands(List<?> commands) {
+        CommandLine root = new CommandLine(new Foreshard());
+        commands.forEach(root::addSubcommand);
+        return VersionProvider.on(CommandGroups.on(root))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     String text = describe(failure);

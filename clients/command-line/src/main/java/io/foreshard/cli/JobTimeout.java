@@ -14,7 +14,7 @@ public final class JobTimeout {
     private long seconds;
 
     public JobTimeout() {
-        this(Operations.DEFAULT_JOB_TIMEOUT);
+        this(Duration.ofSeconds(Operations.DEFAULT_JOB_TIMEOUT_SECONDS));
     }
 
     public JobTimeout(Duration byDefault) {

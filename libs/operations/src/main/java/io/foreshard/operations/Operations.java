@@ -61,8 +61,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Operations implements AutoCloseable {
 
-    /** How long the jobs may take to answer. They usually need a second or two. */
-    public static final Duration DEFAULT_JOB_TIMEOUT = Duration.ofSeconds(10);
+    /** How long the jobs may take to answer. They usually need a second or two. It is a constant, so that a command's help shows it without initializing this class. */
+    public static final int DEFAULT_JOB_TIMEOUT_SECONDS = 10;
+
+    public static final Duration DEFAULT_JOB_TIMEOUT = Duration.ofSeconds(DEFAULT_JOB_TIMEOUT_SECONDS);
 
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(30);
