@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,15 +34,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends access events to Kafka, up to a rate limit, through a bounded buffer; what does not fit is dropped and counted. Its thread polls
- * the buffer, since waking it would cost more than adding an event. Thread-safe.
+ * Sends access events to Kafka, up to a rate limit, through a bounded buffer; what does not fit is dropped and counted. The first event after a quiet time
+ * leaves immediately. Further ones are collected during a pause, since large batches compress well and cost the sidecar, the broker and the analyzer less.
+ * Thread-safe.
  */
 public final class AccessLog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessLog.class);
     private static final int MAX_PENDING = 100_000;
     private static final int BATCH = 500;
-    private static final long PAUSE_MILLIS = 25;
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(25);
     private static final long CLOSE_MILLIS = 1000;
     private static final Duration KAFKA_POLL = Duration.ofMillis(100);
 
@@ -76,7 +80,7 @@ public final class AccessLog implements AutoCloseable {
     private final LongAdder sent = new LongAdder();
     private final LimitedLog refusals = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private final AtomicBoolean refused = new AtomicBoolean();
-    private volatile boolean closed;
+    private final CountDownLatch closing = new CountDownLatch(1);
 
     /**
      * @param producer is closed by the caller, and may block the log's own thread
@@ -95,7 +99,7 @@ public final class AccessLog implements AutoCloseable {
         this.timeScale = timeScale;
         this.waiting = new ArrayBlockingQueue<>(MAX_PENDING);
         this.allowance = new Allowance(perSecond);
-        this.task = supervisor.startLoop("access-log", this::run, () -> closed = true);
+        this.task = supervisor.startLoop("access-log", this::run, closing::countDown);
     }
 
     /** Returns how many of these accesses may be added, and counts the others as dropped. Never blocks. */
@@ -129,7 +133,7 @@ public final class AccessLog implements AutoCloseable {
 
     private void run() {
         try {
-            while (!closed && !producer.awaitOpen(KAFKA_POLL)) {}
+            while (!isClosing() && !producer.awaitOpen(KAFKA_POLL)) {}
             sendAll();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -138,16 +142,18 @@ public final class AccessLog implements AutoCloseable {
 
     private void sendAll() throws InterruptedException {
         List<Entry> batch = new ArrayList<>(BATCH);
+        long pauseMillis = timeScale.interval(PAUSE, MIN_PAUSE).toMillis();
         boolean over = false;
         while (!over) {
-            boolean last = closed;
+            boolean last = isClosing();
             try {
-                boolean full = waiting.drainTo(batch, BATCH) == BATCH;
+                take(batch, last ? Duration.ZERO : PAUSE);
+                boolean full = batch.size() == BATCH;
                 send(batch);
                 reportToTask();
                 over = last && !full;
-                if (!full && !over) {
-                    Thread.sleep(PAUSE_MILLIS);
+                if (!full && !batch.isEmpty()) {
+                    boolean unused = closing.await(pauseMillis, TimeUnit.MILLISECONDS);
                 }
             } catch (RuntimeException e) {
                 LOG.error("sending access events failed; continuing", e);
@@ -155,6 +161,18 @@ public final class AccessLog implements AutoCloseable {
             }
             batch.clear();
         }
+    }
+
+    private void take(List<Entry> batch, Duration timeout) throws InterruptedException {
+        Entry first = waiting.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        if (first != null) {
+            batch.add(first);
+            waiting.drainTo(batch, BATCH - 1);
+        }
+    }
+
+    private boolean isClosing() {
+        return closing.getCount() == 0;
     }
 
     private void reportToTask() {

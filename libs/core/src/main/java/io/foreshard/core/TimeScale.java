@@ -59,6 +59,16 @@ public record TimeScale(
         return scale(event, 1 / factor);
     }
 
+    /**
+     * Returns the clock time between two rounds of periodic work. A compressed replay shortens it down to a minimum, and a slow one does not lengthen it.
+     *
+     * @param usual the interval in real time
+     */
+    public Duration interval(Duration usual, Duration minimum) {
+        Duration scaled = factor > 1 ? toClockDuration(usual) : usual;
+        return scaled.compareTo(minimum) < 0 ? minimum : scaled;
+    }
+
     private static Duration scale(Duration duration, double factor) {
         if (factor == 1) {
             return duration;

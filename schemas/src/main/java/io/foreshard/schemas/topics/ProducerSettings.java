@@ -2,6 +2,7 @@ package io.foreshard.schemas.topics;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.zip.Deflater;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** What every producer here has in common. */
@@ -17,6 +18,8 @@ public final class ProducerSettings {
      * refuses the first for good, as out of sequence, and the producer gives its records up when their delivery time is over
      * (KAFKA-14359, KAFKA-15591).
      *
+     * <p>Records are compressed, unless the properties name a {@code compression.type} of their own.
+     *
      * @param clientProperties bootstrap servers and security
      * @return a new map, to be added to
      */
@@ -24,6 +27,15 @@ public final class ProducerSettings {
         Map<String, Object> settings = new HashMap<>(clientProperties);
         settings.put(ProducerConfig.ACKS_CONFIG, "all");
         settings.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, "1");
+        compressByDefault(settings);
         return settings;
+    }
+
+    /** Users' own programs read the topics too. Of Kafka's codecs, only gzip needs neither a further package in their languages nor an unpacked library. */
+    private static void compressByDefault(Map<String, Object> settings) {
+        if (!settings.containsKey(ProducerConfig.COMPRESSION_TYPE_CONFIG)) {
+            settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
+            settings.putIfAbsent(ProducerConfig.COMPRESSION_GZIP_LEVEL_CONFIG, Integer.toString(Deflater.BEST_SPEED));
+        }
     }
 }
