@@ -7,7 +7,7 @@ import io.foreshard.flink.submission.JobSubmission;
 /** The job that decides which item moves where and when, and what is prefetched. Takes {@code --config foreshard.yaml}. */
 public final class MigrationPlanner {
 
-    private static final JobDescription JOB = new JobDescription(
+    public static final JobDescription JOB = new JobDescription(
             "MigrationPlanner",
             "migration-planner",
             "Decides which items move, where and when, and what is prefetched.",

@@ -29,6 +29,7 @@ import io.foreshard.schemas.ShardMapChange;
 import io.foreshard.schemas.codec.RecordKeys;
 import io.foreshard.schemas.codec.Topic;
 import java.time.Clock;
+import java.util.List;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -70,9 +71,11 @@ public final class AnalyzerGraph {
                 .setParallelism(received.getParallelism())
                 .uid("accesses");
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
-        SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(entries(map), signals(queries))
+        SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(
+                        entries(map), wiring.unbuffered(signals(queries)))
                 .keyBy(Signal::customerId, Types.STRING)
-                .connect(ticks.union(rules(map), published(parameters)).broadcast(Directives.states()))
+                .connect(ticks.union(wiring.unbuffered(rules(map)), wiring.unbuffered(published(parameters)))
+                        .broadcast(Directives.states()))
                 .process(
                         new ItemAnalysis(settings, HomeSource.of(wiring.configuration())),
                         OutgoingCodec.typeOf(MobilityScore.class))
@@ -90,6 +93,8 @@ public final class AnalyzerGraph {
                 .name("log watch")
                 .uid("log-watch");
         wiring.runOnce(reports);
+        // Scores and runs are written in the task that computes them, so only anomalies, alarms and reports travel on.
+        List.of(scores, anomalies, reports).forEach(wiring::unbuffered);
         return new AnalyzerStreams(
                 scores,
                 scores.getSideOutput(ItemAnalysis.RUNS),
@@ -165,7 +170,7 @@ public final class AnalyzerGraph {
                 .uid("map-changes");
     }
 
-    private static DataStream<Signal> signals(SingleOutputStreamOperator<CustomerQuery> queries) {
+    private static SingleOutputStreamOperator<Signal> signals(SingleOutputStreamOperator<CustomerQuery> queries) {
         return queries.map(query -> (Signal) new Signal.Query(query), SignalCodec.TYPE)
                 .name("query signals")
                 .setParallelism(queries.getParallelism())
@@ -176,7 +181,8 @@ public final class AnalyzerGraph {
         return change.getScope() == MapScope.ITEM || change.getScope() == MapScope.CUSTOMER;
     }
 
-    private static DataStream<Directive> rules(SingleOutputStreamOperator<Received<ShardMapChange>> map) {
+    private static SingleOutputStreamOperator<Directive> rules(
+            SingleOutputStreamOperator<Received<ShardMapChange>> map) {
         return map.filter(change -> !change.tombstone() && change.value().getScope() == MapScope.RULE)
                 .name("map rules")
                 .setParallelism(map.getParallelism())
@@ -187,7 +193,7 @@ public final class AnalyzerGraph {
                 .uid("rules");
     }
 
-    private static DataStream<Directive> published(
+    private static SingleOutputStreamOperator<Directive> published(
             SingleOutputStreamOperator<Received<AnalyzerParameters>> parameters) {
         return parameters
                 .filter(change -> !change.tombstone())

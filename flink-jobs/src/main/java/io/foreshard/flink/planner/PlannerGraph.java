@@ -53,14 +53,14 @@ public final class PlannerGraph {
     }
 
     private void connect() {
-        DataStream<MigrationEvent> migrations = values(PlannerSources.migrations());
-        DataStream<PlannerRecord> policies = wrapped(values(PlannerSources.policies()), "policies");
-        SingleOutputStreamOperator<MigrationRequest> candidates = placement(migrations, policies);
+        DataStream<MigrationEvent> migrations = wiring.unbuffered(values(PlannerSources.migrations()));
+        DataStream<PlannerRecord> policies = wiring.unbuffered(wrapped(values(PlannerSources.policies()), "policies"));
+        SingleOutputStreamOperator<MigrationRequest> candidates = wiring.unbuffered(placement(migrations, policies));
         wiring.writeByCustomer(candidates.getSideOutput(HINTS), Topic.PREFETCH_HINTS, PrefetchHint::getCustomerId);
         wiring.writeByCustomer(candidates.getSideOutput(ENTRIES), Topic.PLACEMENT_LEDGER, LedgerEntry::getCustomerId);
         Queries.writeReports(candidates.getSideOutput(Queries.REPORTS), wiring);
-        SingleOutputStreamOperator<MigrationRequest> admitted = admission(candidates, migrations);
-        SingleOutputStreamOperator<MigrationRequest> requests = allowed(admitted, policies);
+        SingleOutputStreamOperator<MigrationRequest> admitted = wiring.unbuffered(admission(candidates, migrations));
+        SingleOutputStreamOperator<MigrationRequest> requests = wiring.unbuffered(allowed(admitted, policies));
         wiring.writeByCustomer(
                 requests.keyBy(MigrationRequest::getCustomerId),
                 Topic.MIGRATION_REQUESTS,
@@ -75,14 +75,15 @@ public final class PlannerGraph {
 
     private SingleOutputStreamOperator<MigrationRequest> placement(
             DataStream<MigrationEvent> migrations, DataStream<PlannerRecord> policies) {
-        DataStream<PlannerRecord> demands = policies.union(wrapped(values(PlannerSources.statuses()), "statuses"));
+        DataStream<PlannerRecord> demands =
+                policies.union(wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")));
         DataStream<PlannerRecord> records = timed(values(PlannerSources.runs()), "runs")
                 .union(
                         scores(),
-                        timed(values(PlannerSources.anomalies()), "anomalies"),
+                        wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),
                         timed(itemChanges(), "shard map"),
-                        timed(migrations, "migrations"),
-                        wrapped(Queries.read(wiring), "queries"));
+                        wiring.unbuffered(timed(migrations, "migrations")),
+                        wiring.unbuffered(wrapped(Queries.read(wiring), "queries")));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
                 .connect(demands.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
                 .process(
@@ -147,12 +148,13 @@ public final class PlannerGraph {
                 .uid("values-" + source.topic().topicName());
     }
 
-    private static <T extends SpecificRecord> DataStream<PlannerRecord> wrapped(DataStream<T> records, String name) {
+    private static <T extends SpecificRecord> SingleOutputStreamOperator<PlannerRecord> wrapped(
+            DataStream<T> records, String name) {
         return wrapped(records, PlannerRecord::of, name);
     }
 
     /** Parallelism stays the source's everywhere before the key, so that a customer's records stay in order. */
-    private static <T> DataStream<PlannerRecord> wrapped(
+    private static <T> SingleOutputStreamOperator<PlannerRecord> wrapped(
             DataStream<T> records, MapFunction<T, PlannerRecord> wrapping, String name) {
         return records.map(wrapping, PlannerRecordCodec.TYPE)
                 .name(name)
@@ -160,11 +162,11 @@ public final class PlannerGraph {
                 .uid("planner-" + name.replace(' ', '-'));
     }
 
-    private DataStream<PlannerRecord> timed(DataStream<? extends SpecificRecord> records, String name) {
+    private SingleOutputStreamOperator<PlannerRecord> timed(DataStream<? extends SpecificRecord> records, String name) {
         return withEventTime(wrapped(records, name), name);
     }
 
-    private DataStream<PlannerRecord> withEventTime(DataStream<PlannerRecord> records, String name) {
+    private SingleOutputStreamOperator<PlannerRecord> withEventTime(DataStream<PlannerRecord> records, String name) {
         return records.assignTimestampsAndWatermarks(PlannerTime.strategy(time))
                 .name(name + ": event time")
                 .setParallelism(records.getParallelism())

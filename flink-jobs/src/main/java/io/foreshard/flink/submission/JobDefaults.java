@@ -1,5 +1,6 @@
 package io.foreshard.flink.submission;
 
+import io.foreshard.flink.topics.JobPace;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,9 +23,6 @@ final class JobDefaults {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobDefaults.class);
 
-    /** Clock time; short, since a compressed replay passes minutes of event time in it. */
-    private static final Duration WATERMARK_INTERVAL = Duration.ofMillis(50);
-
     private static final Duration FIRST_RESTART = Duration.ofSeconds(1);
     private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(30);
     static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
@@ -41,7 +39,8 @@ final class JobDefaults {
         this.given = given;
     }
 
-    static void apply(StreamExecutionEnvironment environment, int parallelism, Duration checkpointInterval) {
+    static void apply(
+            StreamExecutionEnvironment environment, int parallelism, Duration checkpointInterval, JobPace pace) {
         JobDefaults settings = new JobDefaults(environment.getConfiguration());
         settings.checkpoints(checkpointInterval);
         settings.restarts();
@@ -49,7 +48,7 @@ final class JobDefaults {
         // Reflection and Kryo would make state that no later version can read.
         settings.set(PipelineOptions.GENERIC_TYPES, false);
         settings.set(PipelineOptions.OBJECT_REUSE, true);
-        settings.set(PipelineOptions.AUTO_WATERMARK_INTERVAL, WATERMARK_INTERVAL);
+        settings.set(PipelineOptions.AUTO_WATERMARK_INTERVAL, pace.watermarkInterval());
         // Whatever the cluster sets: what collects a batch of a source has to run in its task, where no barrier
         // overtakes records.
         settings.defaults.set(PipelineOptions.OPERATOR_CHAINING, true);

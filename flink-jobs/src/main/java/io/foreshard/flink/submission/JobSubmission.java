@@ -4,6 +4,7 @@ import io.foreshard.configuration.ConfigurationException;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.KafkaConfiguration;
 import io.foreshard.configuration.Secret;
+import io.foreshard.flink.topics.JobPace;
 import io.foreshard.flink.topics.JobSecrets;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.LocalSecrets;
@@ -168,7 +169,7 @@ public final class JobSubmission {
         }
         int parallelism = ClusterFit.submittedParallelism(environment.getConfiguration())
                 .orElseGet(() -> job.parallelism().apply(configuration));
-        JobDefaults.apply(environment, parallelism, checkpointInterval);
+        JobDefaults.apply(environment, parallelism, checkpointInterval, JobPace.of(configuration));
         JobWiring wiring = new JobWiring(environment, configuration, job.id(), delivery, secrets);
         job.graph().accept(wiring);
         wiring.finish();

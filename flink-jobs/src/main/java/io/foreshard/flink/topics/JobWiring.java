@@ -22,6 +22,8 @@ import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.configuration.ConfigOptions;
+import org.apache.flink.configuration.ExecutionOptions;
+import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
@@ -36,10 +38,12 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
  */
 public final class JobWiring {
 
-    /** Records are fetched and written in batches: a request costs both sides as much as hundreds of them. Clock time. */
-    private static final Duration FETCH_WAIT = Duration.ofMillis(50);
+    /** The broker answers a fetch from a quiet topic after this clock time, or with the first record. A source that stops may wait as long. */
+    private static final Duration QUIET_FETCH_WAIT = Duration.ofSeconds(2);
 
+    /** Records are written in batches: a request costs both sides as much as hundreds of them. Clock time. */
     private static final Duration LINGER = Duration.ofMillis(20);
+
     private static final int FETCH_BYTES = 1024 * 1024;
 
     /** Those that a fetch brings are counted together: the more there are, the less there is to do behind the source. */
@@ -105,6 +109,17 @@ public final class JobWiring {
         }
     }
 
+    /**
+     * Lets an operator that sends few records to other tasks pass each one on immediately. Flink otherwise runs a thread for each of its connections, which
+     * wakes up ten times per second to flush it. A cluster's own buffer timeout comes first.
+     */
+    public <T> SingleOutputStreamOperator<T> unbuffered(SingleOutputStreamOperator<T> operator) {
+        ReadableConfig cluster = environment.getConfiguration();
+        boolean chosen = cluster.getOptional(ExecutionOptions.BUFFER_TIMEOUT).isPresent()
+                || !cluster.get(ExecutionOptions.BUFFER_TIMEOUT_ENABLED);
+        return chosen ? operator : operator.setBufferTimeout(0);
+    }
+
     /** The good records of a topic; the others go to the dead letters. */
     public <T extends SpecificRecord> SingleOutputStreamOperator<Received<T>> read(RecordSource<T> source) {
         String name = source.topic().topicName();
@@ -127,7 +142,7 @@ public final class JobWiring {
                 .setParallelism(incoming.getParallelism())
                 .uid("accept-" + name);
         deadLetters.add(accepted.getSideOutput(AcceptRecords.DEAD_LETTERS));
-        return accepted;
+        return timing == null ? unbuffered(accepted) : accepted;
     }
 
     /** The records of a topic, decoded and nothing more: the least that any job has to do that reads it. */
@@ -203,7 +218,7 @@ public final class JobWiring {
         List<String> topics = new ArrayList<>(List.of(configuration.kafka().name(source.topic())));
         topics.addAll(source.furtherTopics());
         return KafkaSource.<Incoming<T>>builder()
-                .setProperties(toProperties(source.timingOrNull() == null ? client : inBatches(client)))
+                .setProperties(toProperties(source.timingOrNull() == null ? immediately() : inBatches()))
                 .setGroupId(clientName())
                 .setClientIdPrefix(job + "-" + source.topic().topicName())
                 .setTopics(topics)
@@ -216,13 +231,23 @@ public final class JobWiring {
                 .build();
     }
 
+    /** A longer wait would delay records if the user asks for a minimum of bytes, and might exceed the user's own timeout. */
+    private Map<String, String> immediately() {
+        Map<String, String> properties = new HashMap<>(client);
+        if (!client.containsKey("fetch.min.bytes") && !client.containsKey("request.timeout.ms")) {
+            properties.putIfAbsent("fetch.max.wait.ms", Long.toString(QUIET_FETCH_WAIT.toMillis()));
+        }
+        return properties;
+    }
+
     /** Where records come without end; changes of a map are fetched immediately. */
-    private static Map<String, String> inBatches(Map<String, String> client) {
+    private Map<String, String> inBatches() {
+        Duration wait = JobPace.of(configuration).accessFetchWait();
         Map<String, String> properties = new HashMap<>(client);
         properties.putIfAbsent("fetch.min.bytes", Integer.toString(FETCH_BYTES));
         properties.putIfAbsent("max.partition.fetch.bytes", Integer.toString(2 * FETCH_BYTES));
         properties.putIfAbsent("max.poll.records", Integer.toString(RECORDS_PER_FETCH));
-        properties.putIfAbsent("fetch.max.wait.ms", Long.toString(FETCH_WAIT.toMillis()));
+        properties.putIfAbsent("fetch.max.wait.ms", Long.toString(wait.toMillis()));
         return properties;
     }
 

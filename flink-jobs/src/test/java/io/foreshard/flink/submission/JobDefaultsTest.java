@@ -4,6 +4,8 @@ import static org.apache.flink.state.rocksdb.RocksDBConfigurableOptions.COMPACTI
 import static org.apache.flink.state.rocksdb.RocksDBConfigurableOptions.COMPRESSION_PER_LEVEL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.foreshard.flink.TestConfiguration;
+import io.foreshard.flink.topics.JobPace;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +49,7 @@ class JobDefaultsTest {
 
     private static ReadableConfig appliedTo(Configuration cluster) {
         StreamExecutionEnvironment environment = new StreamExecutionEnvironment(cluster);
-        JobDefaults.apply(environment, 1, Duration.ofSeconds(10));
+        JobDefaults.apply(environment, 1, Duration.ofSeconds(10), JobPace.of(TestConfiguration.with(Map.of())));
         return environment.getConfiguration();
     }
 }
