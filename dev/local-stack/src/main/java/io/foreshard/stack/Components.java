@@ -6,7 +6,6 @@ import io.foreshard.servers.EtcdMember;
 import io.foreshard.servers.EtcdServer;
 import io.foreshard.servers.HealthCheck;
 import io.foreshard.servers.HealthChecks;
-import io.foreshard.servers.JavaProgram;
 import io.foreshard.servers.KafkaOptions;
 import io.foreshard.servers.KafkaSecurity;
 import io.foreshard.servers.KafkaServer;
@@ -76,6 +75,9 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         KafkaOptions options = KafkaOptions.single().withPort(plan.kafkaPort);
         for (var view : plan.kafkaViews.entrySet()) {
             options = options.withView(view.getKey().name(), view.getValue());
+        }
+        if (plan.options.kafkaOptimized) {
+            options = options.withOptimization();
         }
         if (plan.options.kafkaReauthentication) {
             options = options.withReauthentication();
@@ -157,25 +159,27 @@ record Components(StackPlan plan, Supplier<Release> installed) {
 
     private List<Component> flink() {
         return switch (plan.options.flink) {
-            case EMBEDDED -> List.of(embeddedFlink(folder("flink")));
+            case EMBEDDED -> List.of(embeddedFlink("flink", plan.flinkPort, FlinkJobs.JOBS));
             case CLUSTER -> StandaloneFlink.components(plan);
             case NONE -> List.of();
         };
     }
 
-    private Component embeddedFlink(Path state) {
-        int port = plan.flinkPort;
+    /** @param jobs their main classes */
+    Component embeddedFlink(String name, int port, List<String> jobs) {
+        Path state = folder(name);
         List<String> arguments =
                 new ArrayList<>(List.of("--config=" + plan.configurationFile, "--port=" + port, "--state=" + state));
+        jobs.forEach(job -> arguments.add("--job=" + job));
         plan.options.flinkSettings.forEach((key, value) -> arguments.add("-D" + key + "=" + value));
         JvmProgram program = new JvmProgram(
                 EmbeddedFlink.class.getName(),
                 arguments,
                 plan.options.flinkJvmOptions,
-                JavaProgram::classPath,
+                () -> installed.get().embeddedFlinkClassPath(),
                 Map.of());
-        HealthCheck jobsRun = () -> new FlinkRest(port).run(FlinkJobs.JOBS.size());
-        return new JvmServer("flink", plan.runFolder, program, jobsRun, port)
+        HealthCheck jobsRun = () -> new FlinkRest(port).run(jobs.size());
+        return new JvmServer(name, plan.runFolder, program, jobsRun, port)
                 .asComponent("flink", controlPlane(), Map.of("web", port));
     }
 
@@ -219,8 +223,9 @@ record Components(StackPlan plan, Supplier<Release> installed) {
         if (plan.options.kafkaLogin) {
             variables.put("FORESHARD_KAFKA_USERNAME", KAFKA_SERVICES);
         }
-        return new JvmProgram(
-                mainClass, arguments, List.of("-Xmx256m"), () -> installed.get().classPath(), variables);
+        List<String> jvm = new ArrayList<>(List.of("-Xmx256m"));
+        jvm.addAll(mainClass.equals(EXECUTOR) ? plan.options.executorJvmOptions : plan.options.sidecarJvmOptions);
+        return new JvmProgram(mainClass, arguments, jvm, () -> installed.get().classPath(), variables);
     }
 
     private String controlPlane() {

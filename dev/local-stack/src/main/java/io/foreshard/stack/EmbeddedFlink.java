@@ -1,7 +1,9 @@
 package io.foreshard.stack;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -43,6 +45,9 @@ public final class EmbeddedFlink implements Callable<Integer> {
     @Option(names = "-D", paramLabel = "KEY=VALUE", description = "A further setting of Flink")
     private Map<String, String> further = new HashMap<>();
 
+    @Option(names = "--job", paramLabel = "CLASS", description = "Main class of a job; by default analyzer and planner")
+    private List<String> jobs = new ArrayList<>(FlinkJobs.JOBS);
+
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new EmbeddedFlink()).execute(arguments));
     }
@@ -83,7 +88,7 @@ public final class EmbeddedFlink implements Callable<Integer> {
     /** In a thread of its own: a job that finds itself at the bottom of the main thread ends the process. */
     private void submitAll() throws InterruptedException {
         try (Tasks submitter = new Tasks("submitter", 1)) {
-            for (String job : FlinkJobs.JOBS) {
+            for (String job : jobs) {
                 submitter.run(() -> submit(job));
             }
         }

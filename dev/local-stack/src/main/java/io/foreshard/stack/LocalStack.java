@@ -110,6 +110,19 @@ public final class LocalStack implements AutoCloseable {
         return made.stream().map(one -> one.server().port()).toList();
     }
 
+    /**
+     * Starts each job in an embedded Flink of its own, so that it can be measured apart. They end with the stack.
+     *
+     * @param jobs their main classes, by the names that the components get
+     */
+    public void startJobsApart(Map<String, String> jobs) throws InterruptedException {
+        Components factory = new Components(plan, () -> installed);
+        stages.expect(state().components().size() + jobs.size());
+        stages.start(jobs.entrySet().stream()
+                .map(job -> factory.embeddedFlink(job.getKey(), plan.port(), List.of(job.getValue())))
+                .toList());
+    }
+
     /** The port of the sidecar in a region; any Redis client may connect there. */
     public int sidecarPort(Region region) {
         return configuration

@@ -34,6 +34,16 @@ public record Release(Path project, String command) {
     private static final String BUILD = "build it with: scripts/package";
     private static final String JOBS_JAR = "foreshard-flink-jobs-*-all.jar";
 
+    /** Returns an earlier release that was built in this folder. All of them have the main class of the first. */
+    public static Release builtIn(Path folder) {
+        return new Release(folder.toAbsolutePath().normalize(), "io.foreshard.executor.cli.Foreshard");
+    }
+
+    /** The jar of an earlier release comes first, so that its classes hide those of this build. */
+    String embeddedFlinkClassPath() {
+        return equals(CURRENT) ? JavaProgram.classPath() : jobsJar() + File.pathSeparator + JavaProgram.classPath();
+    }
+
     /**
      * Flink alone, without anything of ours: so a job is seen to bring all it needs in its own jar.
      *

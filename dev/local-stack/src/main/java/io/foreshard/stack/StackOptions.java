@@ -49,6 +49,15 @@ public final class StackOptions {
     /** The options of the embedded Flink's JVM, with its heap. They override the stack's own. */
     public List<String> flinkJvmOptions = List.of("-Xmx1g");
 
+    /** Further options of the sidecars' JVMs. They override the stack's own. */
+    public List<String> sidecarJvmOptions = List.of();
+
+    /** Further options of the executors' JVMs. They override the stack's own. */
+    public List<String> executorJvmOptions = List.of();
+
+    /** Whether Kafka runs with the optimizing compiler. */
+    public boolean kafkaOptimized;
+
     /** Further flags of each member. */
     public Map<String, String> etcdFlags = Map.of();
 
@@ -82,6 +91,16 @@ public final class StackOptions {
     /** Where Kafka runs, and etcd unless each region has a member. */
     public Region controlPlane() {
         return regions.get(0);
+    }
+
+    /** Lets packets pass between the regions without delay, while the configuration still names the round trips. */
+    public void removeDelays() {
+        Map<String, Duration> none = new HashMap<>();
+        roundTrips.forEach((from, row) -> row.forEach((to, roundTrip) -> {
+            settings.put("roundTrips." + from + "." + to, roundTrip.toMillis() + "ms");
+            none.put(from + ":" + to, Duration.ZERO);
+        }));
+        roundTrips = RegionDistances.between(regions, none);
     }
 
     /** Changes these options and checks them, e.g. {@code options.with(stack -> stack.executors = 0)}. */

@@ -34,6 +34,9 @@ public final class KafkaServer extends Server {
     private static final ScramCredentialInfo CREDENTIAL = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
     private static final Duration FORMAT_TIMEOUT = Duration.ofMinutes(2);
 
+    /** Benchmarks measure the compiler's share by its threads, so they must stay. */
+    private static final List<String> OPTIMIZED = List.of("-XX:+UseSerialGC", "-XX:-UseDynamicNumberOfCompilerThreads");
+
     private final KafkaOptions options;
 
     private KafkaServer(Path folder, KafkaOptions options) {
@@ -214,7 +217,7 @@ public final class KafkaServer extends Server {
             Map.entry("log.cleaner.dedupe.buffer.size", "8388608"));
 
     private List<String> java(String heap, boolean optimized, String mainClass, List<?> arguments) {
-        List<String> jvm = new ArrayList<>(optimized ? List.of("-XX:+UseSerialGC") : JavaProgram.SHORT_LIVED);
+        List<String> jvm = new ArrayList<>(optimized ? OPTIMIZED : JavaProgram.SHORT_LIVED);
         jvm.addAll(List.of("-Xmx" + heap, "-Djava.awt.headless=true"));
         jvm.add("-Dlog4j2.configurationFile=" + logConfiguration().toUri());
         String classPath = System.getProperty("foreshard.kafka.classpath", JavaProgram.classPath());

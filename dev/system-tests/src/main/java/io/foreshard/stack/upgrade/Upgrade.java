@@ -40,7 +40,6 @@ public final class Upgrade implements Callable<Integer> {
     private static final int VIOLATED = 3;
     private static final Region NEAR = new Region("us-east");
     private static final Region FAR = new Region("eu-west");
-    private static final String RELEASED_COMMAND = "io.foreshard.executor.cli.Foreshard";
 
     @Option(
             names = "--from",
@@ -79,7 +78,7 @@ public final class Upgrade implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         long start = System.nanoTime();
-        Release earlier = new Release(released.toAbsolutePath().normalize(), RELEASED_COMMAND);
+        Release earlier = Release.builtIn(released);
         LoadResult result;
         TerminalProgress starting = new TerminalProgress(System.err);
         try (LocalStack stack = LocalStack.start(options(earlier), starting)) {

@@ -18,6 +18,7 @@ import picocli.CommandLine.ParameterException;
 class UpgradeTest {
 
     private static final Path SCRIPT = Path.of("../../scripts/upgrade-test");
+    private static final Path RELEASES = Path.of("../../scripts/lib/releases.sh");
 
     @Test
     void everyReleaseOfTheTableIsFoundByItsNumberAndItsCommit() throws IOException {
@@ -32,7 +33,7 @@ class UpgradeTest {
             assertEquals(number, from("--released=.", "--from", number));
             assertEquals(number, from("--released=.", "--from=" + commit));
             String choice = "%1$s | %2$s) release=%1$s commit=%2$s ".formatted(number, commit);
-            assertTrue(Files.readString(SCRIPT).contains(choice), choice);
+            assertTrue(Files.readString(RELEASES).contains(choice), choice);
         }
     }
 
