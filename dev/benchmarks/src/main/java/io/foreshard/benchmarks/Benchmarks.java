@@ -1,6 +1,7 @@
 package io.foreshard.benchmarks;
 
 import io.foreshard.benchmarks.anomaly.AnomalyBenchmark;
+import io.foreshard.benchmarks.cost.CostBenchmark;
 import io.foreshard.benchmarks.forecast.ForecastBenchmark;
 import io.foreshard.benchmarks.growth.GrowthBenchmark;
 import io.foreshard.benchmarks.jmh.JmhBenchmark;
@@ -11,6 +12,7 @@ import io.foreshard.benchmarks.prefetch.PrefetchBenchmark;
 import io.foreshard.benchmarks.results.ResultsBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
+import io.foreshard.benchmarks.sidecar.StrictBenchmark;
 import io.foreshard.benchmarks.tables.PauseBenchmark;
 import io.foreshard.benchmarks.tables.TablesBenchmark;
 import io.foreshard.stack.report.CommandLines;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {
             AnomalyBenchmark.class,
+            CostBenchmark.class,
             ForecastBenchmark.class,
             GrowthBenchmark.class,
             JmhBenchmark.class,
@@ -44,6 +47,7 @@ import picocli.CommandLine.Spec;
             ShiftBenchmark.class,
             SidecarBenchmark.class,
             SidecarSoak.class,
+            StrictBenchmark.class,
             TablesBenchmark.class
         })
 public final class Benchmarks implements Runnable {

@@ -1,5 +1,6 @@
 package io.foreshard.benchmarks.growth;
 
+import io.foreshard.benchmarks.measure.RunningJobs;
 import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
@@ -9,7 +10,6 @@ import io.foreshard.operations.explain.Explanation;
 import io.foreshard.stack.LocalStack;
 import io.foreshard.stack.Progress;
 import io.foreshard.stack.PrometheusText;
-import io.foreshard.stack.RegionDistances;
 import io.foreshard.stack.StackOptions;
 import io.foreshard.stack.Tasks;
 import io.foreshard.stack.report.ProgressLog;
@@ -79,12 +79,7 @@ final class GrowthRun {
             stack.timeScale = scale;
             stack.flinkSettings = FLINK;
             stack.flinkJvmOptions = FLINK_JVM;
-            Map<String, Duration> none = new LinkedHashMap<>();
-            stack.roundTrips.forEach((from, row) -> row.forEach((to, roundTrip) -> {
-                stack.settings.put("roundTrips." + from + "." + to, roundTrip.toMillis() + "ms");
-                none.put(from + ":" + to, Duration.ZERO);
-            }));
-            stack.roundTrips = RegionDistances.between(stack.regions, none);
+            stack.removeDelays();
             // The cooldown is in event time. Compressed, it would hide what old copies cost.
             stack.settings.put(
                     "executor.cooldown", scale.toEventDuration(DEFAULT_COOLDOWN).toSeconds() + "s");

@@ -1,5 +1,6 @@
 package io.foreshard.benchmarks.growth;
 
+import io.foreshard.benchmarks.measure.RunningJobs;
 import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.configuration.PartitionConfiguration;
 import io.foreshard.core.TimeScale;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,12 +19,20 @@ public final class ProcessCpu {
 
     private static final int USER = 11;
     private static final int SYSTEM = 12;
+    private static final int SYSTEM_OF_ENDED_CHILDREN = 14;
 
     private ProcessCpu() {}
 
     /** Seconds used since its start. */
     public static double seconds(long processId) throws IOException {
         return parse(Files.readString(Path.of("/proc", Long.toString(processId), "stat")));
+    }
+
+    /** Returns the seconds of a process and of its children, whether they live or have ended. PostgreSQL has one for each connection. */
+    public static double secondsWithChildren(long processId) throws IOException {
+        return ProcessFamily.read(processId, "stat").stream()
+                .mapToDouble(stat -> sumUpTo(SYSTEM_OF_ENDED_CHILDREN, stat))
+                .sum();
     }
 
     /**
@@ -54,9 +63,16 @@ public final class ProcessCpu {
         }
     }
 
-    /** The name in parentheses may hold anything, so fields count from behind it. */
     static double parse(String stat) {
+        return sumUpTo(SYSTEM, stat);
+    }
+
+    /** The name in parentheses may hold anything, so fields count from behind it. */
+    private static double sumUpTo(int lastField, String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[USER]) + Long.parseLong(fields[SYSTEM])) / TICKS_PER_SECOND;
+        return Arrays.stream(fields, USER, lastField + 1)
+                        .mapToLong(Long::parseLong)
+                        .sum()
+                / TICKS_PER_SECOND;
     }
 }

@@ -55,6 +55,8 @@ record PublishedRun(String name, String command) {
                 bench("tables", "tables --rows 1000,20000 --moves 10"),
                 bench("migration", "migration --moves-per-second 0"),
                 bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),
+                bench("strict", "strict"),
+                bench("cost", "cost"),
                 bench("pipeline", "pipeline --session-length 30 --live-percent 0"),
                 bench("growth", "growth --customers 10000 --idle-seconds 5"),
                 new PublishedRun("shift", "scripts/bench shift --items 90 --json OUT"));

@@ -13,11 +13,21 @@ public record RedisBenchmark(int keys, int connections) {
 
     /** GETs of keys drawn uniformly. @return requests per second */
     public double get(int port, int pipeline, int requests) throws IOException, InterruptedException {
+        return run(port, pipeline, requests, List.of("get", Keys.PATTERN));
+    }
+
+    /** Overwrites keys that are drawn uniformly, and returns the requests per second. */
+    public double set(int port, int pipeline, int requests) throws IOException, InterruptedException {
+        return run(port, pipeline, requests, List.of("set", Keys.PATTERN, "v".repeat(Keys.VALUE_BYTES)));
+    }
+
+    private double run(int port, int pipeline, int requests, List<String> request)
+            throws IOException, InterruptedException {
         String program = Programs.require("redis-benchmark", "redis-tools").toString();
         List<String> command = new ArrayList<>(List.of(program, "-h", "127.0.0.1", "--csv"));
         Map.of("-p", port, "-c", connections, "-P", pipeline, "-n", requests, "-r", keys)
                 .forEach((flag, value) -> command.addAll(List.of(flag, value.toString())));
-        command.addAll(List.of("get", Keys.PATTERN));
+        command.addAll(request);
         // A sidecar has no CONFIG to be asked for; that goes to standard error.
         Process process = new ProcessBuilder(Cores.on(Cores.CLIENT, command))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

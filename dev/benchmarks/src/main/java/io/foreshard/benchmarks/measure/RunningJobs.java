@@ -1,4 +1,4 @@
-package io.foreshard.benchmarks.growth;
+package io.foreshard.benchmarks.measure;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reads the counters of the two jobs and stops them, through Flink's REST interface. Thread-safe. */
-final class RunningJobs {
+public final class RunningJobs {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 500;
@@ -25,7 +25,7 @@ final class RunningJobs {
     private final String address;
     private final Duration patience;
 
-    RunningJobs(int port) {
+    public RunningJobs(int port) {
         this(port, TIMEOUT);
     }
 
@@ -41,7 +41,7 @@ final class RunningJobs {
      *
      * @throws IllegalStateException if Flink does not report the counter, which is not the same as a count of 0
      */
-    long countOfAnalyzer(String counter) throws IOException, InterruptedException {
+    public long countOfAnalyzer(String counter) throws IOException, InterruptedException {
         String query = pathOfAnalysis() + "/subtasks/metrics?agg=sum&get=item_analysis." + counter;
         long deadline = System.nanoTime() + patience.toNanos();
         do {
@@ -70,12 +70,12 @@ final class RunningJobs {
      *
      * @param name "analyzer" or "planner"
      */
-    long stop(String name, Path savepoints) throws IOException, InterruptedException {
+    public long stop(String name, Path savepoints) throws IOException, InterruptedException {
         return savepoint(name, savepoints.resolve(name), true);
     }
 
     /** Returns the size of a savepoint of a job, which continues to run. */
-    long stateBytes(String name, Path savepoints) throws IOException, InterruptedException {
+    public long stateBytes(String name, Path savepoints) throws IOException, InterruptedException {
         return savepoint(name, Files.createTempDirectory(Files.createDirectories(savepoints), name), false);
     }
 

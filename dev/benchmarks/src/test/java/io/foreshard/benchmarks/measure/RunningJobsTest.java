@@ -1,4 +1,4 @@
-package io.foreshard.benchmarks.growth;
+package io.foreshard.benchmarks.measure;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;

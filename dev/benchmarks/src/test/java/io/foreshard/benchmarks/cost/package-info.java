@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.benchmarks.cost;
+
+import org.jspecify.annotations.NullMarked;
