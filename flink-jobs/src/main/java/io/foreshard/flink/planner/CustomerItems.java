@@ -19,8 +19,11 @@ import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.TimerService;
 
 /**
- * The items of the customer at hand, in keyed state, with one event-time timer for whichever wants to be looked at first.
- * A customer without items leaves neither state nor timer. Not thread-safe.
+ * The items of the customer at hand, in keyed state, with the event-time timers that wake them.
+ *
+ * <p>Only a <em>sweep</em> reads all items, at most twice per time to live. An item that is due before the next sweep has an entry in {@link Appointments}.
+ * All others need none, and these include the residents in use. The state of release 0.4 or earlier has one timer for its earliest item, which serves as the
+ * first sweep. A customer without items leaves neither state nor timer. Not thread-safe.
  */
 final class CustomerItems {
 
@@ -31,7 +34,8 @@ final class CustomerItems {
 
     private final MapState<String, StoredItem> items;
     private final ValueState<Integer> count;
-    private final ValueState<Long> timer;
+    private final ValueState<Long> nextSweep;
+    private final Appointments appointments;
     private final ValueState<byte[]> recentIds;
     private final Duration timeToLive;
     private final int maximumItems;
@@ -40,7 +44,8 @@ final class CustomerItems {
         this.items = context.getMapState(
                 new MapStateDescriptor<>("items", context.createSerializer(Types.STRING), new PlannedItemSerializer()));
         this.count = context.getState(countDescriptor());
-        this.timer = context.getState(new ValueStateDescriptor<>("timer", Types.LONG));
+        this.appointments = new Appointments(context);
+        this.nextSweep = context.getState(new ValueStateDescriptor<>("timer", Types.LONG));
         this.recentIds = context.getState(
                 new ValueStateDescriptor<>("recent-ids", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
         this.timeToLive = timeToLive;
@@ -68,6 +73,11 @@ final class CustomerItems {
         return Optional.ofNullable(items.get(itemId)).map(StoredItem::open);
     }
 
+    /** Returns whether the item is known to be a resident of this home, without unpacking a resident. */
+    boolean resides(String itemId, String region, long epoch) throws Exception {
+        return items.get(itemId) instanceof StoredItem.Compressed resident && resident.isAt(region, epoch);
+    }
+
     /** Whether one more item may be followed. */
     boolean hasRoom() throws Exception {
         return size() < maximumItems;
@@ -80,10 +90,22 @@ final class CustomerItems {
 
     void put(PlannedItem item, TimerService timers) throws Exception {
         putWithoutTimer(item);
-        armNoLaterThan(item.wakeAt(timeToLive), timers);
+        schedule(item, timers);
     }
 
-    /** Leaves the customer's timer as it is. A tick that has become earlier waits for that timer, or for the item's next record. */
+    /** Sees to it that the item is woken when it is due. An appointment that it no longer needs may stay. */
+    void schedule(PlannedItem item, TimerService timers) throws Exception {
+        Long sweepMillis = nextSweep.value();
+        if (sweepMillis == null) {
+            sweepMillis = item.newsMillis() + timeToLive.toMillis();
+            sweepAt(sweepMillis, timers);
+        }
+        if (item.wakeAt(timeToLive) < sweepMillis) {
+            appointments.book(item.placement().item().itemId(), item.wakeAt(timeToLive), timers);
+        }
+    }
+
+    /** Leaves the timers as they are. A tick that has become earlier waits until the item is woken, or for its next record. */
     void putWithoutTimer(PlannedItem item) throws Exception {
         items.put(item.placement().item().itemId(), StoredItem.of(item));
     }
@@ -102,6 +124,7 @@ final class CustomerItems {
     void remove(String itemId, TimerService timers) throws Exception {
         if (items.contains(itemId)) {
             items.remove(itemId);
+            appointments.cancel(itemId, timers);
             count.update(size() - 1);
         }
         if (size() == 0) {
@@ -110,11 +133,12 @@ final class CustomerItems {
     }
 
     void clear(TimerService timers) throws Exception {
-        Long set = timer.value();
+        Long set = nextSweep.value();
         if (set != null) {
             timers.deleteEventTimeTimer(set);
         }
-        timer.clear();
+        nextSweep.clear();
+        appointments.clear(timers);
         count.clear();
         recentIds.clear();
         items.clear();
@@ -143,24 +167,26 @@ final class CustomerItems {
     }
 
     /**
-     * The timer has fired: names of the items that are due. Each of them must be {@link #put} again or removed; the timer is
-     * set for the others.
+     * Returns the names of the items that a timer wakes, in order. Each of them must be {@link #put} again, {@link #schedule scheduled} or removed.
      */
-    List<String> due(long eventMillis, TimerService timers) throws Exception {
-        timer.clear();
+    List<String> wokenAt(long eventMillis, TimerService timers) throws Exception {
+        Long sweepMillis = nextSweep.value();
+        boolean sweeps = sweepMillis != null && sweepMillis <= eventMillis;
+        List<String> woken = sweeps ? sweep(eventMillis, timers) : appointments.take(eventMillis);
+        return woken.stream().sorted().toList();
+    }
+
+    private List<String> sweep(long eventMillis, TimerService timers) throws Exception {
+        long nextMillis = Math.max(eventMillis, timers.currentWatermark()) + timeToLive.toMillis() / 2;
+        sweepAt(nextMillis, timers);
         List<String> due = new ArrayList<>();
-        long next = Long.MAX_VALUE;
         for (Map.Entry<String, StoredItem> entry : items.entries()) {
             long wakeAt = entry.getValue().wakeAt(timeToLive);
             if (wakeAt <= eventMillis) {
                 due.add(entry.getKey());
-            } else {
-                next = Math.min(next, wakeAt);
+            } else if (wakeAt < nextMillis) {
+                appointments.book(entry.getKey(), wakeAt, timers);
             }
-        }
-        due.sort(Comparator.naturalOrder());
-        if (next != Long.MAX_VALUE) {
-            armNoLaterThan(next, timers);
         }
         return due;
     }
@@ -169,15 +195,8 @@ final class CustomerItems {
         return requireNonNullElse(count.value(), 0);
     }
 
-    private void armNoLaterThan(long eventMillis, TimerService timers) throws Exception {
-        Long set = timer.value();
-        if (set != null && set <= eventMillis) {
-            return;
-        }
-        if (set != null) {
-            timers.deleteEventTimeTimer(set);
-        }
+    private void sweepAt(long eventMillis, TimerService timers) throws Exception {
         timers.registerEventTimeTimer(eventMillis);
-        timer.update(eventMillis);
+        nextSweep.update(eventMillis);
     }
 }

@@ -19,6 +19,7 @@ import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
 import io.foreshard.schemas.MigrationEvent;
 import io.foreshard.schemas.MigrationRequest;
+import io.foreshard.schemas.MobilityScore;
 import io.foreshard.schemas.QueryKind;
 import io.foreshard.schemas.ReportingJob;
 import java.time.Duration;
@@ -154,6 +155,9 @@ final class PlacementFunction
     @Override
     public void processElement(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out)
             throws Exception {
+        if (record.value() instanceof MobilityScore score && confirmsResident(score)) {
+            return;
+        }
         if (record.value() instanceof CustomerQuery query) {
             answer(query, context);
         } else if (items.isRepeat(record.id())) {
@@ -161,6 +165,12 @@ final class PlacementFunction
         } else if (!isErased(record)) {
             take(record, context, out);
         }
+    }
+
+    /** Most records are such scores. {@link ItemIntake#ignores} would drop them too, but only after the recent ids are read and the item is unpacked. */
+    private boolean confirmsResident(MobilityScore score) throws Exception {
+        return score.getForecasts().size() == 1
+                && items.resides(score.getItemId(), score.getForecasts().get(0).getRegion(), score.getHomeEpoch());
     }
 
     /**
@@ -279,11 +289,13 @@ final class PlacementFunction
         Instant now = Instant.ofEpochMilli(eventMillis);
         Dispatch dispatch =
                 new Dispatch(demands.constraints(), metrics, mode(now, context.currentProcessingTime()), now);
-        for (String itemId : items.due(timestamp, context.timerService())) {
+        for (String itemId : items.wokenAt(timestamp, context.timerService())) {
             // One by one: an item that is moved with another one changes while the others are looked at.
             Optional<PlannedItem> item = items.find(itemId);
-            if (item.isPresent()) {
+            if (item.isPresent() && item.get().wakeAt(settings.itemTimeToLive()) <= timestamp) {
                 tick(item.get(), eventMillis, dispatch, context.timerService());
+            } else if (item.isPresent()) {
+                items.schedule(item.get(), context.timerService());
             }
         }
         send(dispatch, context, out);

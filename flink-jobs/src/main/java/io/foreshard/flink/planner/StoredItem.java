@@ -1,5 +1,7 @@
 package io.foreshard.flink.planner;
 
+import io.foreshard.core.StableHash;
+import io.foreshard.core.placement.ItemPlacement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -10,7 +12,10 @@ import java.time.Duration;
  */
 sealed interface StoredItem {
     /** The first byte of a compressed item. Those of {@link PlannedItem#toBytes} are its versions, and stay far below this one. */
-    byte COMPRESSED = 0x41;
+    byte COMPRESSED = 0x42;
+
+    /** The first byte of an item that release 0.4 has compressed. */
+    byte WITHOUT_HOME = 0x41;
 
     /** The first byte of an item that release 0.3 has compressed. */
     byte DEFLATED = 0x40;
@@ -31,15 +36,19 @@ sealed interface StoredItem {
             return new Whole(item);
         }
         byte[] compressed = Compression.compress(item.toBytes());
-        return new Compressed(ByteBuffer.allocate(Compressed.HEAD_BYTES + compressed.length)
+        ItemPlacement placement = item.placement();
+        return new Compressed(ByteBuffer.allocate(Compressed.HEAD_BYTES + Long.BYTES + compressed.length)
                 .put(COMPRESSED)
                 .putLong(item.newsMillis())
+                .putLong(Compressed.hashOfHome(
+                        placement.homeRegion().name(), placement.home().epoch()))
                 .put(compressed)
                 .array());
     }
 
     static StoredItem fromBytes(byte[] bytes) {
-        return bytes.length > Compressed.HEAD_BYTES && (bytes[0] == COMPRESSED || bytes[0] == DEFLATED)
+        return bytes.length > Compressed.HEAD_BYTES
+                        && (bytes[0] == COMPRESSED || bytes[0] == WITHOUT_HOME || bytes[0] == DEFLATED)
                 ? new Compressed(bytes)
                 : new Whole(PlannedItem.fromBytes(bytes));
     }
@@ -67,7 +76,7 @@ sealed interface StoredItem {
         }
     }
 
-    /** A resident item. The time of its news stands in front, so that a customer's timer need not decompress it. Immutable. */
+    /** A resident item. The time of its news and a hash of its home stand in front, so that neither a sweep nor a score decompresses it. Immutable. */
     final class Compressed implements StoredItem {
         private static final int HEAD_BYTES = 1 + Long.BYTES;
 
@@ -77,12 +86,24 @@ sealed interface StoredItem {
             this.bytes = bytes;
         }
 
+        /** Two epochs of one region never collide. */
+        private static long hashOfHome(String region, long epoch) {
+            return StableHash.of(region) + epoch;
+        }
+
+        /** Returns false for the bytes of an earlier release, which do not say. */
+        boolean isAt(String region, long epoch) {
+            return bytes[0] == COMPRESSED && ByteBuffer.wrap(bytes).getLong(HEAD_BYTES) == hashOfHome(region, epoch);
+        }
+
         @Override
         public PlannedItem open() {
             return PlannedItem.fromBytes(
-                    bytes[0] == DEFLATED
-                            ? Compression.inflate(bytes, HEAD_BYTES)
-                            : Compression.decompress(bytes, HEAD_BYTES));
+                    switch (bytes[0]) {
+                        case DEFLATED -> Compression.inflate(bytes, HEAD_BYTES);
+                        case WITHOUT_HOME -> Compression.decompress(bytes, HEAD_BYTES);
+                        default -> Compression.decompress(bytes, HEAD_BYTES + Long.BYTES);
+                    });
         }
 
         @Override

@@ -109,11 +109,11 @@ class PlacementFunctionHarnessTest {
     }
 
     @Test
-    void one_timer_serves_all_items_of_a_customer() throws Exception {
+    void items_that_are_due_together_share_a_timer_beside_their_customers_sweep() throws Exception {
         ItemId second = new ItemId(DOC.customerId(), "cart");
         ItemId other = new ItemId(TestCustomers.treated("another"), "doc");
         try (PlacementHarness harness = taught(DEFAULTS, DOC, second, other)) {
-            assertEquals(2, harness.timers());
+            assertEquals(4, harness.timers());
         }
     }
 
@@ -396,7 +396,7 @@ class PlacementFunctionHarnessTest {
         }
     }
 
-    private static ShardMapChange moved(ItemId item, String partition, long epoch) {
+    static ShardMapChange moved(ItemId item, String partition, long epoch) {
         return ShardMapChange.newBuilder()
                 .setScope(MapScope.ITEM)
                 .setCustomerId(item.customerId())

@@ -24,6 +24,8 @@ import org.apache.avro.specific.SpecificRecord;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeinfo.BasicTypeInfo;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
+import org.apache.flink.runtime.state.StateBackend;
+import org.apache.flink.runtime.state.hashmap.HashMapStateBackend;
 import org.apache.flink.runtime.state.heap.HeapKeyedStateBackend;
 import org.apache.flink.streaming.api.operators.co.CoBroadcastWithKeyedOperator;
 import org.apache.flink.streaming.api.watermark.Watermark;
@@ -40,6 +42,10 @@ public final class PlacementHarness implements AutoCloseable {
     private final KeyedBroadcastOperatorTestHarness<String, PlannerRecord, PlannerRecord, MigrationRequest> harness;
 
     private PlacementHarness(Map<String, ?> settings, Instant submitted) throws Exception {
+        this(settings, submitted, new HashMapStateBackend());
+    }
+
+    private PlacementHarness(Map<String, ?> settings, Instant submitted, StateBackend backend) throws Exception {
         Map<String, Object> all = new HashMap<>(settings);
         all.putIfAbsent("controlGroup.share", 0.2);
         all.putIfAbsent("planner.leadTime", "2h");
@@ -49,11 +55,18 @@ public final class PlacementHarness implements AutoCloseable {
                 List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES));
         harness = new KeyedBroadcastOperatorTestHarness<>(
                 operator, PlannerRecord::customerId, BasicTypeInfo.STRING_TYPE_INFO, 1, 1, 0);
+        harness.setStateBackend(backend);
         harness.setup(RecordType.ofRecord(MigrationRequest.class).createSerializer(new SerializerConfigImpl()));
     }
 
     public static PlacementHarness open(Map<String, ?> settings) throws Exception {
         PlacementHarness opened = new PlacementHarness(settings, Instant.EPOCH);
+        opened.harness.open();
+        return opened;
+    }
+
+    static PlacementHarness openOn(StateBackend backend) throws Exception {
+        PlacementHarness opened = new PlacementHarness(Map.of(), Instant.EPOCH, backend);
         opened.harness.open();
         return opened;
     }

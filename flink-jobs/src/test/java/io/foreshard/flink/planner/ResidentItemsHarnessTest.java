@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Items that only the region of their home uses cost little state, and are planned like any other once a second region comes. */
 class ResidentItemsHarnessTest {
-    private static final String HOME = "eu-west-1";
-    private static final long EPOCH = 3;
+    static final String HOME = "eu-west-1";
+    static final long EPOCH = 3;
     private static final ItemId ITEM = new ItemId(TestCustomers.treated("resident"), "cart");
     private static final List<Integer> RUN_LENGTHS = List.of(1, 2, 3, 5, 8, 13, 21, 34, 55, 89);
     private static final int HOURS = 100;
@@ -33,7 +33,7 @@ class ResidentItemsHarnessTest {
         return MIDNIGHT.plus(Duration.ofHours(number));
     }
 
-    private static PlannerRecord scoreAtHome(ItemId item, Instant windowEnd) {
+    static PlannerRecord scoreAtHome(ItemId item, Instant windowEnd) {
         MobilityScore shared = Turns.score(item, HOME, EPOCH, windowEnd);
         return PlannerRecord.of(MobilityScore.newBuilder(shared)
                 .setId("at home/" + windowEnd)
@@ -42,9 +42,9 @@ class ResidentItemsHarnessTest {
                 .build());
     }
 
-    private static AccessRun.Builder run(ItemId item, String region, Instant start, int length) {
+    static AccessRun.Builder run(ItemId item, String region, Instant start, int length) {
         return AccessRun.newBuilder()
-                .setId(region + "/" + length)
+                .setId(item + "/" + region + "/" + length)
                 .setCustomerId(item.customerId())
                 .setItemId(item.itemId())
                 .setRegion(region)
