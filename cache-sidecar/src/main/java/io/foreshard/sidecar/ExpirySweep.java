@@ -1,7 +1,9 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Backoff;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.runtime.Ticker;
@@ -9,10 +11,11 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Erases the expired values of one partition of this region, while this process is elected for it. It passes through all records at a bounded rate, so it also
- * finds what earlier releases have written. Runs on one thread.
+ * finds what earlier releases have written. It starts another pass only when the store has changed or a value that it has seen is due. Runs on one thread.
  */
 final class ExpirySweep {
 
@@ -22,15 +25,23 @@ final class ExpirySweep {
     /** A small partition is not searched again and again. */
     private static final Duration PAUSE_BETWEEN_PASSES = Duration.ofSeconds(10);
 
-    private final PartitionStore store;
+    /** The mark of a store may miss a change. */
+    private static final Duration MAX_REST = Duration.ofHours(1);
+
+    private static final Duration MAX_IDLE_PAUSE = Duration.ofSeconds(2);
+
+    private final AsyncPartitionStore store;
     private final BooleanSupplier elected;
     private final int recordsPerSecond;
     private final Counter erased;
     private String cursor = PartitionStore.ItemPage.START;
     private long resumeAtNanos;
+    private long dueAtNanos;
+    private boolean isInPass;
+    private @Nullable String markOfPass;
 
     /** @param recordsPerSecond 0 turns it off */
-    ExpirySweep(PartitionStore store, BooleanSupplier elected, int recordsPerSecond, MeterRegistry registry) {
+    ExpirySweep(AsyncPartitionStore store, BooleanSupplier elected, int recordsPerSecond, MeterRegistry registry) {
         this.store = store;
         this.elected = elected;
         this.recordsPerSecond = recordsPerSecond;
@@ -47,6 +58,7 @@ final class ExpirySweep {
             resumeAtNanos = supervisor.ticker().nanos();
             supervisor.start(Task.every("expiry-" + store.id(), pause, () -> sweep(supervisor.ticker()))
                     .after(pause)
+                    .idlingUpTo(MAX_IDLE_PAUSE)
                     .when(elected)
                     .backingOff(Backoff.constant(PAUSE_BETWEEN_PASSES))
                     .failureMeans("expired values of partition '" + store.id() + "' are not erased"));
@@ -57,15 +69,37 @@ final class ExpirySweep {
         return Math.min(recordsPerSecond, MAX_RECORDS_PER_CALL);
     }
 
-    private void sweep(Ticker ticker) {
+    void sweep(Ticker ticker) {
         if (ticker.nanos() - resumeAtNanos < 0) {
+            CurrentTask.reportIdle();
             return;
         }
+        if (isInPass || beginPassIfDue(ticker.nanos())) {
+            sweepPage(ticker.nanos());
+        }
+        if (!isInPass) {
+            resumeAtNanos = ticker.nanos() + PAUSE_BETWEEN_PASSES.toNanos();
+        }
+    }
+
+    /** The mark is read before the pass, so that a write behind the cursor causes another one. */
+    private boolean beginPassIfDue(long nowNanos) {
+        String mark = store.changeMark();
+        if (!mark.equals(markOfPass) || nowNanos - dueAtNanos >= 0) {
+            markOfPass = mark;
+            dueAtNanos = nowNanos + MAX_REST.toNanos();
+            isInPass = true;
+        }
+        return isInPass;
+    }
+
+    private void sweepPage(long nowNanos) {
         PartitionStore.Sweep sweep = store.eraseExpired(cursor, recordsPerCall());
         erased.increment(sweep.erased());
         cursor = sweep.next();
-        if (cursor.equals(PartitionStore.ItemPage.END)) {
-            resumeAtNanos = ticker.nanos() + PAUSE_BETWEEN_PASSES.toNanos();
-        }
+        isInPass = !cursor.equals(PartitionStore.ItemPage.END);
+        sweep.untilNextExpiry()
+                .filter(wait -> wait.compareTo(Duration.ofNanos(dueAtNanos - nowNanos)) < 0)
+                .ifPresent(wait -> dueAtNanos = nowNanos + wait.toNanos());
     }
 }

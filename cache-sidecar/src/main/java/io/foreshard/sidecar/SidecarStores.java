@@ -11,7 +11,7 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.partitions.AsyncPartitionStore;
-import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.Reachability;
 import io.foreshard.partitions.ReachabilityProbe;
 import io.foreshard.partitions.tables.CustomerLookUps;
@@ -66,8 +66,7 @@ final class SidecarStores implements HomeCommands.Partitions {
         this.region = region;
         this.resources = resources;
         configuration.partitions().forEach((id, partition) -> {
-            StoreGuard guard = resources.add(
-                    StoreGuard.of(configuration, partition, region, PartitionOptions.Timeouts.DEFAULT, etcd));
+            StoreGuard guard = resources.add(StoreGuard.ofSidecar(configuration, partition, region, etcd));
             guard.start(supervisor);
             ReachabilityProbe.start(guard.options(), guard.store(), supervisor, resources);
             guards.put(id, guard);
@@ -91,8 +90,10 @@ final class SidecarStores implements HomeCommands.Partitions {
                 .sorted(Comparator.comparingDouble(partition -> topology.roundTripMillis(region, partition.region())))
                 .map(partition -> guard(partition.id()).options())
                 .toList();
-        spellings = resources.add(new CustomerSpellings(configuration.tables().keySet(), nearestFirst));
-        lookUps = resources.add(new CustomerLookUps(configuration.tables(), nearestFirst));
+        spellings = resources.add(new CustomerSpellings(
+                configuration.tables().keySet(), nearestFirst, options -> PartitionStores.poolFor(options, all)));
+        lookUps = resources.add(new CustomerLookUps(
+                configuration.tables(), nearestFirst, options -> PartitionStores.poolFor(options, all)));
     }
 
     Map<PartitionId, AsyncPartitionStore> all() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.keys.KeyRule;
@@ -15,6 +16,9 @@ import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.OperationId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.servers.Await;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -25,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -66,6 +71,57 @@ class ExpirySweepIT {
             assertEquals(1, listed(redis));
             System.out.println("bytes that stay of a session: " + bytesPerRow(sql) + " in PostgreSQL, "
                     + bytesInRedis(world, expiredInRedis) + " in Redis");
+            restsUntilAChangeOrAnExpiry(postgres);
+            restsUntilAChangeOrAnExpiry(redis);
+        }
+    }
+
+    private static void restsUntilAChangeOrAnExpiry(PartitionStore store) {
+        SteppedSweep sweep = new SteppedSweep(store);
+        Duration round = Duration.ofSeconds(10);
+        // These rounds stay below the hour after which a pass is due in any case.
+        Await await = Await.atMost(Duration.ofMinutes(1)).everyMillis(1_000);
+        await.until("the sweep rests", () -> !sweep.passesAfter(round));
+
+        DefaultRule rule = store.heldRule().orElseThrow();
+        ItemId item = Stream.iterate(0, i -> i + 1)
+                .map(i -> new ItemId("late" + i, "item"))
+                .filter(one -> rule.homeOf(one.customerId()).partition().equals(store.id()))
+                .findFirst()
+                .orElseThrow();
+        Duration life = Duration.ofMinutes(30);
+        assertInstanceOf(
+                WriteOutcome.Accepted.class,
+                store.apply(item, rule.epoch(), new OperationId(2, 1), put(life.toMillis())));
+
+        await.until("the write causes a pass", () -> sweep.passesAfter(round));
+        await.until("the sweep rests again", () -> !sweep.passesAfter(round));
+        assertTrue(sweep.passesAfter(life), "the value is due");
+    }
+
+    /** A sweep of a real store, with a clock that the test advances. */
+    private static final class SteppedSweep {
+
+        private final ExpirySweep sweep;
+        private long nanos;
+        private int pages;
+
+        SteppedSweep(PartitionStore store) {
+            AsyncPartitionStore counting =
+                    Reflection.newProxy(AsyncPartitionStore.class, (proxy, method, arguments) -> {
+                        pages += method.getName().equals("eraseExpired") ? 1 : 0;
+                        return method.invoke(store, arguments);
+                    });
+            sweep = new ExpirySweep(counting, () -> true, 5_000, new SimpleMeterRegistry());
+        }
+
+        boolean passesAfter(Duration pause) {
+            nanos += pause.toNanos();
+            pages = 0;
+            for (int calls = 0; calls == pages; calls++) {
+                sweep.sweep(() -> nanos);
+            }
+            return pages > 0;
         }
     }
 

@@ -36,6 +36,20 @@ public interface AsyncPartitionStore extends PartitionStore {
 
     Standbys standbys();
 
+    /** Returns a ping that the caller has to close. */
+    StorePing openPing(PartitionOptions.Timeouts timeouts);
+
+    /**
+     * Returns a text that stays the same while the items do, without reading any of them. It is a hint for periodic work: it may show a change some seconds
+     * late, and in rare cases not at all.
+     */
+    String changeMark();
+
+    /** As {@link #size}, for a caller that asks every few seconds: a store that has to count does so only after a change. The store is asked in any case. */
+    default Size recentSize() {
+        return size();
+    }
+
     /** Leaves these replication slots and their receivers out of the standbys and the warnings. Only PostgreSQL has slots. */
     default void ignoreSlots(List<String> names) {}
 

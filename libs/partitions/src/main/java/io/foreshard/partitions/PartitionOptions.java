@@ -37,7 +37,8 @@ public record PartitionOptions(
         Timeouts timeouts,
         Duration retryWindow,
         Optional<StoreGate> gate,
-        Reachability reachability) {
+        Reachability reachability,
+        IdleConnections idleConnections) {
 
     /** Long enough for a client to give up for good, short enough to keep few operations. */
     public static final Duration DEFAULT_RETRY_WINDOW = Duration.ofMinutes(1);
@@ -66,6 +67,14 @@ public record PartitionOptions(
         REDIS
     }
 
+    /** What a pool for PostgreSQL keeps while it has nothing to do. */
+    public enum IdleConnections {
+        /** For the few processes that move items: a new connection takes several round trips, and a frozen item would wait for it. */
+        SEVERAL,
+        /** For processes of which there may be so many that they would fill the server. */
+        ONE
+    }
+
     /** Plain text, user and password of the server's default, 8 connections. */
     public static PartitionOptions of(PartitionId id, Kind kind, String host, int port, String database) {
         return new PartitionOptions(
@@ -81,7 +90,8 @@ public record PartitionOptions(
                 Timeouts.DEFAULT,
                 DEFAULT_RETRY_WINDOW,
                 Optional.empty(),
-                new Reachability(id));
+                new Reachability(id),
+                IdleConnections.SEVERAL);
     }
 
     public PartitionOptions withCredentials(Optional<String> newUser, Optional<Secret> newPassword) {
@@ -98,7 +108,8 @@ public record PartitionOptions(
                 timeouts,
                 retryWindow,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withAddress(String newHost, int newPort, String newDatabase) {
@@ -115,7 +126,8 @@ public record PartitionOptions(
                 timeouts,
                 retryWindow,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withTls(TlsConfiguration newTls) {
@@ -132,7 +144,8 @@ public record PartitionOptions(
                 timeouts,
                 retryWindow,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withMaximumConnections(int connections) {
@@ -149,7 +162,8 @@ public record PartitionOptions(
                 timeouts,
                 retryWindow,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withTimeouts(Timeouts newTimeouts) {
@@ -166,7 +180,8 @@ public record PartitionOptions(
                 newTimeouts,
                 retryWindow,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withRetryWindow(Duration window) {
@@ -183,7 +198,8 @@ public record PartitionOptions(
                 timeouts,
                 window,
                 gate,
-                reachability);
+                reachability,
+                idleConnections);
     }
 
     public PartitionOptions withGate(StoreGate newGate) {
@@ -200,7 +216,26 @@ public record PartitionOptions(
                 timeouts,
                 retryWindow,
                 Optional.of(newGate),
-                reachability);
+                reachability,
+                idleConnections);
+    }
+
+    public PartitionOptions withIdleConnections(IdleConnections kept) {
+        return new PartitionOptions(
+                id,
+                kind,
+                host,
+                port,
+                database,
+                user,
+                password,
+                tls,
+                maximumConnections,
+                timeouts,
+                retryWindow,
+                gate,
+                reachability,
+                kept);
     }
 
     /** Returns the servers that {@code host} names: one, or a primary and its standbys. */

@@ -1,10 +1,7 @@
 package io.foreshard.partitions;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
-import io.foreshard.partitions.postgres.PostgresPing;
-import io.foreshard.partitions.redis.RedisPing;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Resources;
 import io.foreshard.runtime.RunningTask;
@@ -16,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides in the background whether a partition is down, so that no client's request has to find that out. Its pings have their own connection and take no
+ * Decides in the background whether a partition is down, so that no client's request has to find that out. Its pings wait behind no request and take no
  * lock, so a busy store still answers them. They back off while they are answered, and a late request brings the next one forward. Thread-safe.
  */
 public final class ReachabilityProbe {
@@ -57,9 +54,9 @@ public final class ReachabilityProbe {
 
     /** Keeps the reachability of these options current, with which the store was opened. */
     public static void start(
-            PartitionOptions options, PartitionStore store, Supervisor supervisor, Resources resources) {
+            PartitionOptions options, AsyncPartitionStore store, Supervisor supervisor, Resources resources) {
         var probe = new ReachabilityProbe(options.id(), options.reachability(), supervisor.ticker());
-        StorePing ping = resources.add(pingOf(options.withTimeouts(TIMEOUTS)));
+        StorePing ping = resources.add(store.openPing(TIMEOUTS));
         probe.startTasks(supervisor, ping::send, store::heldRule);
     }
 
@@ -80,13 +77,6 @@ public final class ReachabilityProbe {
             CurrentTask.reportIdle();
         }
         crossCheck(readThroughPool);
-    }
-
-    private static StorePing pingOf(PartitionOptions options) {
-        return switch (options.kind()) {
-            case POSTGRES -> new PostgresPing(options);
-            case REDIS -> new RedisPing(options);
-        };
     }
 
     void ping(Runnable send) {

@@ -29,10 +29,14 @@ public final class Standbys implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
 
+    /** This only delays the first noted position of a new standby. Questions always look. */
+    private static final Duration PAUSE_WITHOUT_STANDBYS = Duration.ofSeconds(30);
+
     private final Supplier<List<Progress>> reader;
     private final InstantSource clock;
     private final BatchQueue<Instant, List<String>> questions;
     private final NavigableMap<Instant, Long> noted = new TreeMap<>();
+    private volatile Instant foundNoneAt = Instant.EPOCH.minus(PAUSE_WITHOUT_STANDBYS);
 
     /**
      * How far one standby has followed. Both positions are bytes of the primary's log.
@@ -57,7 +61,10 @@ public final class Standbys implements AutoCloseable {
 
     /** Notes the present position. If this is called every few seconds, a standby that always lags a little holds up no question about an earlier time. */
     public void notePosition() {
-        var unused = look();
+        Instant now = clock.instant();
+        if (Duration.between(foundNoneAt, now).abs().compareTo(PAUSE_WITHOUT_STANDBYS) >= 0 && look().isEmpty()) {
+            foundNoneAt = now;
+        }
     }
 
     private List<List<String>> answer(List<Instant> times) {

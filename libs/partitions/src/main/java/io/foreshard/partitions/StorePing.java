@@ -2,7 +2,7 @@ package io.foreshard.partitions;
 
 import io.foreshard.core.store.StoreException;
 
-/** The cheapest question to a store, on a connection that nothing else uses. It reads no data, so it passes no gate. One thread sends, and any may close. */
+/** The cheapest question to a store, which no other call holds up for long. It reads no data, so it passes no gate. One thread sends, and any may close. */
 public interface StorePing extends AutoCloseable {
 
     /**

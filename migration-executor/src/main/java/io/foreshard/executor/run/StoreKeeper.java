@@ -79,7 +79,7 @@ final class StoreKeeper {
     private void probe() {
         Instant at = clock.instant();
         long start = System.nanoTime();
-        PartitionStore.Size size = store.size();
+        PartitionStore.Size size = store.recentSize();
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start);
         store.standbys().notePosition();
         status = new StoreStatus(store.id(), true, size.items(), size.bytes(), micros, at);

@@ -4,6 +4,7 @@ import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -340,8 +341,19 @@ public interface PartitionStore extends AutoCloseable {
         }
     }
 
-    /** @param next the cursor at which to continue; {@link ItemPage#END} once all records were looked at */
-    record Sweep(int erased, String next) {}
+    /**
+     * What one call of {@link #eraseExpired} has done and seen.
+     *
+     * @param next the cursor at which to continue; {@link ItemPage#END} once all records were looked at
+     * @param untilNextExpiry how long these records need no further look unless they change; empty if none of them expires
+     */
+    record Sweep(int erased, String next, Optional<Duration> untilNextExpiry) {
+
+        /** For a store that does not know when its next value expires. */
+        public Sweep(int erased, String next) {
+            this(erased, next, Optional.of(Duration.ZERO));
+        }
+    }
 
     /** Items present and the bytes of their values; may be an estimate. */
     record Size(long items, long bytes) {}

@@ -20,7 +20,7 @@ final class Parameters {
     }
 
     /** Parameters that are the same for all rows. */
-    void add(Object... values) throws SQLException {
+    void add(@Nullable Object... values) throws SQLException {
         for (Object value : values) {
             statement.setObject(next++, value);
         }
@@ -47,7 +47,7 @@ final class Parameters {
         array("text", rows.stream().map(value).toArray(String[]::new));
     }
 
-    private <R> void bytes(List<R> rows, Function<R, byte @Nullable []> value) throws SQLException {
+    <R> void bytes(List<R> rows, Function<R, byte @Nullable []> value) throws SQLException {
         array("bytea", rows.stream().map(value).toArray(byte[][]::new));
     }
 

@@ -49,12 +49,14 @@ final class PostgresCustomers {
     /** Commands read an item's record and write it back under its lock, so they would undo a change that is made without it. */
     private static final String LOCK_ITEMS = "SELECT pg_advisory_xact_lock(l) FROM unnest(?::bigint[]) AS l;";
 
+    /** The locks keep the rows where they are. A join that was planned for an empty table would read all of it. */
     private static final String KEEP = LOCK_ITEMS + """
             UPDATE foreshard.item i
             SET role = CASE i.role WHEN 'INHERIT' THEN 'OWNER' ELSE i.role END, epoch = ?, inherited = false
-            FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item)
-            JOIN foreshard.customer_owner c ON c.customer = k.customer AND c.home = ? AND c.epoch = ?
-            WHERE i.customer = k.customer AND i.item = k.item
+            WHERE i.ctid = ANY (ARRAY(
+                    SELECT (SELECT h.ctid FROM foreshard.item h WHERE h.customer = k.customer AND h.item = k.item)
+                    FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item)
+                    WHERE (SELECT c.home = ? AND c.epoch = ? FROM foreshard.customer_owner c WHERE c.customer = k.customer)))
                 AND ((i.role = 'INHERIT' AND i.version > 0) OR (i.role = 'FROZEN' AND i.inherited))""";
 
     /** The lock of the customer makes an erasure wait, which would otherwise miss the records that this statement adds. */
@@ -63,7 +65,7 @@ final class PostgresCustomers {
             UNION ALL SELECT pg_advisory_xact_lock_shared(l) FROM unnest(?::bigint[]) AS l;
             INSERT INTO foreshard.item AS i (customer, item, role)
             SELECT k.customer, k.item, 'RELEASED' FROM unnest(?::bytea[], ?::bytea[]) AS k(customer, item)
-            WHERE NOT EXISTS (SELECT FROM foreshard.customer_owner c WHERE c.customer = k.customer AND c.epoch >= ?)
+            WHERE NOT EXISTS (SELECT FROM foreshard.customer_owner c WHERE c.customer = k.customer AND c.epoch >= ? OFFSET 0)
             ON CONFLICT (customer, item) DO UPDATE SET role = 'RELEASED' WHERE i.role = 'INHERIT' AND i.version = 0""";
 
     private static final String LIST_KNOWN = """

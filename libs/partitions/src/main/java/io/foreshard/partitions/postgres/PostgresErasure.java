@@ -31,17 +31,18 @@ record PostgresErasure(PartitionOptions options, PostgresPool pool) implements I
             WITH a AS MATERIALIZED (SELECT ?::bytea AS customer, ?::bigint AS epoch),
             held AS MATERIALIZED (
                 SELECT i.customer, i.item, i.kind, i.fence_epoch > 0 AS has_fence
-                FROM a, unnest(?::bytea[]) AS k(item), foreshard.item i WHERE i.customer = a.customer AND i.item = k.item),
+                FROM a, unnest(?::bytea[]) AS k(item),
+                    LATERAL (SELECT * FROM foreshard.item i WHERE i.customer = a.customer AND i.item = k.item OFFSET 0) i),
             replies AS (
-                DELETE FROM foreshard.operation o USING held h WHERE o.customer = h.customer AND o.item = h.item RETURNING 1),
+                DELETE FROM foreshard.operation o WHERE o.customer = (SELECT customer FROM a) AND o.item = ANY (ARRAY(SELECT item FROM held)) RETURNING 1),
             removed AS (
-                DELETE FROM foreshard.item i USING held h WHERE i.customer = h.customer AND i.item = h.item AND NOT h.has_fence),
+                DELETE FROM foreshard.item i WHERE i.customer = (SELECT customer FROM a) AND i.item = ANY (ARRAY(SELECT item FROM held WHERE NOT has_fence))),
             fenced AS (
                 UPDATE foreshard.item i
                 SET kind = NULL, value = NULL, fields = NULL, size = 0, version = 0, expires_at = NULL, role = 'INHERIT', epoch = 0,
                     fence_epoch = greatest(i.fence_epoch, a.epoch), fence_claim = 0, closed = true, inherited = false,
                     successor = NULL, shadow_as_of = 0, shadow_reads = 0
-                FROM a, held h WHERE i.customer = h.customer AND i.item = h.item AND h.has_fence),
+                FROM a WHERE i.customer = (SELECT customer FROM a) AND i.item = ANY (ARRAY(SELECT item FROM held WHERE has_fence))),
             logged AS (
                 INSERT INTO foreshard.change_log
                 SELECT (pg_current_xact_id()::text::bigint << 20) + row_number() OVER (), 'FREEZE', h.customer, h.item, a.epoch, 0,

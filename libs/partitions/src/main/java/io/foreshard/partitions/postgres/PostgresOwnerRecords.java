@@ -28,7 +28,7 @@ record PostgresOwnerRecords(PostgresPool pool) implements OwnerRecords {
 
     private static final String DELETE = """
             WITH gone AS (DELETE FROM foreshard.item WHERE customer = ? AND item = ? RETURNING customer, item)
-            DELETE FROM foreshard.operation o USING gone g WHERE o.customer = g.customer AND o.item = g.item""";
+            DELETE FROM foreshard.operation o WHERE o.customer = (SELECT customer FROM gone) AND o.item = (SELECT item FROM gone)""";
 
     private static final String LOG_FREEZE =
             "INSERT INTO foreshard.change_log VALUES (pg_current_xact_id()::text::bigint << 20, 'FREEZE', ?, ?, ?, 0, foreshard.now_millis())";

@@ -25,8 +25,10 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.calls.KnownRule;
+import io.foreshard.runtime.Ticker;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +58,9 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final PartitionOptions options;
     private final PostgresPool pool;
     private final PostgresReads reads;
-    private final PostgresWrites writes;
+    private final PlainWrites writes;
+    private final PostgresChangeMark changeMark;
+    private final LazyMeasurement<Size> recentItems;
     private final PostgresCommands commands;
     private final RowItems rows;
     private final KnownRule rule;
@@ -69,11 +73,18 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
      * @param rows opens what keeps the items of table groups
      */
     public PostgresPartitionStore(PartitionOptions options, BiFunction<PartitionOptions, PostgresPool, RowItems> rows) {
+        this(options, rows, Ticker.SYSTEM);
+    }
+
+    PostgresPartitionStore(
+            PartitionOptions options, BiFunction<PartitionOptions, PostgresPool, RowItems> rows, Ticker ticker) {
 
         this.options = options;
-        this.pool = new PostgresPool(options);
+        this.pool = PostgresPool.ofStore(options, ticker);
         this.reads = new PostgresReads(options.id());
-        this.writes = new PostgresWrites(options.id());
+        this.writes = new PlainWrites(new PostgresWrites(options.id()), ticker);
+        this.changeMark = new PostgresChangeMark(reads.clock());
+        this.recentItems = new LazyMeasurement<>(this::countItems, ticker);
         this.commands = new PostgresCommands(options, pool, reads);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
@@ -109,8 +120,8 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
                     item + " are rows of the table group " + item.itemId() + ": write them with SQL",
                     null);
         }
-        return rule.apply(
-                known -> pool.write(connection -> writes.apply(connection, known, item, epoch, operation, mutation)));
+        Write write = new Write(item, epoch, operation, mutation);
+        return rule.apply(known -> pool.write(connection -> writes.apply(connection, known, write)));
     }
 
     @Override
@@ -310,15 +321,42 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Size size() {
         readClock();
+        return withRows(countItems());
+    }
+
+    @Override
+    public Size recentSize() {
+        return withRows(recentItems.at(changeMark()));
+    }
+
+    @Override
+    public String changeMark() {
+        return pool.read(changeMark::read);
+    }
+
+    private Size countItems() {
         long estimate = pool.read(
                 connection -> Statements.one(connection, PostgresStatements.ROUGH_COUNT, row -> row.getLong(1)));
-        Size items = count(estimate > COUNT_LIMIT ? PostgresStatements.SAMPLED_COUNT : PostgresStatements.EXACT_COUNT);
+        return count(estimate > COUNT_LIMIT ? PostgresStatements.SAMPLED_COUNT : PostgresStatements.EXACT_COUNT);
+    }
+
+    private Size withRows(Size items) {
         return new Size(items.items(), items.bytes() + rows.customers().bytes());
     }
 
     @Override
     public Optional<TableCustomers> tables() {
         return Optional.of(rows.customers());
+    }
+
+    @Override
+    public StorePing openPing(PartitionOptions.Timeouts timeouts) {
+        return new PostgresPing(options.withTimeouts(timeouts), pool);
+    }
+
+    /** Returns this store's pool, enlarged for another user, which has to close it too. */
+    public PostgresPool sharePool(int furtherConnections) {
+        return pool.share(furtherConnections);
     }
 
     @Override

@@ -5,24 +5,36 @@ import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StorePing;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Pings a PostgreSQL. A standby counts as unreachable, as it does for the pools. */
-public final class PostgresPing implements StorePing {
+/**
+ * Pings a PostgreSQL. It uses the connection of a quiet pool, and has one of its own while the pool is busy or empty, so that it never queues behind requests. A
+ * standby counts as unreachable, as it does for the pools.
+ */
+final class PostgresPing implements StorePing {
 
     private static final Logger LOG = LoggerFactory.getLogger(PostgresPing.class);
 
+    /** The wait for the pool delays the detection of an outage, so it is shorter than that of other tasks. */
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
     private final PartitionOptions options;
+    private final PostgresPool pool;
     private final ProvenConnections connections;
     private volatile @Nullable Connection connection;
     private volatile boolean closed;
 
-    public PostgresPing(PartitionOptions options) {
+    /** Belongs to the thread that sends. */
+    private boolean hasFailed;
+
+    PostgresPing(PartitionOptions options, PostgresPool pool) {
+        this.pool = pool;
         this.options = options;
-        HikariConfig configuration = PostgresPool.configuration(options);
+        HikariConfig configuration = PostgresSettings.configuration(options);
         this.connections =
                 new ProvenConnections(options, configuration.getJdbcUrl(), configuration.getDataSourceProperties());
     }
@@ -30,14 +42,27 @@ public final class PostgresPing implements StorePing {
     @Override
     public void send() {
         try {
-            Statements.run(connected(), PostgresPool.REQUIRE_PRIMARY);
+            if (pool.ping(hasFailed ? Duration.ZERO : PATIENCE, this::ask)) {
+                disconnect();
+            } else {
+                ask(connected());
+            }
+            hasFailed = false;
         } catch (SQLException e) {
+            hasFailed = true;
             disconnect();
             throw PostgresFailures.connecting(options, e);
         }
-        if (closed) {
+        if (closed || pool.lacksSlot()) {
             disconnect();
         }
+    }
+
+    /** The pool restores its own timeout when it gets the connection back. */
+    private long ask(Connection open) throws SQLException {
+        open.setNetworkTimeout(
+                Runnable::run, Math.toIntExact(options.timeouts().socket().toMillis()));
+        return Statements.call(open, PostgresSettings.REQUIRE_PRIMARY);
     }
 
     private Connection connected() throws SQLException {
@@ -45,7 +70,7 @@ public final class PostgresPing implements StorePing {
         if (open == null) {
             open = connections.openWithoutProof(Map.of("ApplicationName", "foreshard-ping"));
             connection = open;
-            Statements.run(open, PostgresPool.KEEP_ALIVE_SETTINGS);
+            Statements.run(open, PostgresSettings.KEEP_ALIVE_SETTINGS);
         }
         return open;
     }

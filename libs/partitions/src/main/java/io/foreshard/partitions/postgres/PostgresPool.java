@@ -2,21 +2,19 @@ package io.foreshard.partitions.postgres;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.foreshard.configuration.Endpoint;
-import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StoreGate;
-import io.foreshard.partitions.tls.TlsSockets;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.Ticker;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.postgresql.PGConnection;
 
 /** Connections to one PostgreSQL, and one statement on one of them. None is lent while the gate of its options is closed or its partition is down. Thread-safe. */
@@ -29,34 +27,6 @@ public final class PostgresPool implements AutoCloseable {
     private static final String ALIVE_BYPASS = "com.zaxxer.hikari.aliveBypassWindowMs";
 
     private static final Duration ALIVE_BYPASS_WINDOW = Duration.ofMinutes(10);
-    private static final Duration KEEP_ALIVE = Duration.ofMinutes(1);
-
-    /**
-     * The server ends a session, and frees its locks, 30 seconds after its client has vanished. These are statements, because poolers refuse unknown start-up
-     * parameters.
-     */
-    static final String KEEP_ALIVE_SETTINGS = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5;"
-            + " SET tcp_keepalives_count = 4; SET tcp_user_timeout = '30s'";
-
-    /** A standby answers reads from the past, and the old primary may come back as one under the same address. */
-    static final String REQUIRE_PRIMARY = "DO $$ BEGIN IF pg_is_in_recovery() THEN RAISE cannot_connect_now"
-            + " USING MESSAGE = 'this server is a standby; expected the primary'; END IF; END $$";
-
-    /** A database that is not initialized yet has nothing to warm up, and one that cannot do it is used as it is. */
-    private static final String WARM_UP =
-            "DO $$ BEGIN PERFORM foreshard.warm_up(); EXCEPTION WHEN OTHERS THEN NULL; END $$";
-
-    /**
-     * Statistics may say that a table is empty while it holds a million new rows: the checks of foreign keys would then read all of it for each row. The server
-     * ends a transaction that nobody continues, since it holds back vacuum. Pages go to the disk as they are written: in one burst they would hold up the
-     * commits of others. A user timeout would also end a COPY whose reader pauses, such as an export into a pipe, so the keep-alives work alone.
-     */
-    private static final String BULK_SETTINGS =
-            "SET statement_timeout = 0; SET tcp_user_timeout = 0; SET lock_timeout = '1s'; SET intervalstyle = 'postgres';"
-                    + " SET enable_seqscan = off; SET idle_in_transaction_session_timeout = '2min'; SET backend_flush_after = '256kB';"
-                    + " SELECT set_config('transaction_timeout', '0', false) WHERE current_setting('transaction_timeout', true) IS NOT NULL";
-
-    private static final Duration BULK_TIMEOUT = Duration.ofMinutes(30);
 
     /** While others use the pooler, two connections do not always meet. */
     private static final int SESSION_CHECKS = 5;
@@ -71,21 +41,42 @@ public final class PostgresPool implements AutoCloseable {
     private final ProvenConnections connections;
     private final HikariDataSource pool;
     private final Runnable evictConnections;
+    private final ConnectionTurn turn;
+    private final AtomicInteger users = new AtomicInteger(1);
 
     public PostgresPool(PartitionOptions options) {
+        this(options, PostgresSettings.configuration(options), Ticker.SYSTEM);
+    }
 
+    /** Opens the pool of a store. The pools of commands that survey the application's tables leave the choice of plans to the server. */
+    static PostgresPool ofStore(PartitionOptions options, Ticker ticker) {
+        HikariConfig configuration = PostgresSettings.configuration(options);
+        // It comes first, because warming up already makes plans.
+        configuration.setConnectionInitSql(PostgresSettings.INDEX_PLANS + "; " + configuration.getConnectionInitSql());
+        return new PostgresPool(options, configuration, ticker);
+    }
+
+    private PostgresPool(PartitionOptions options, HikariConfig configuration, Ticker ticker) {
         this.options = options;
+        this.turn = new ConnectionTurn(ticker);
 
         if (System.getProperty(ALIVE_BYPASS) == null) {
             System.setProperty(ALIVE_BYPASS, Long.toString(ALIVE_BYPASS_WINDOW.toMillis()));
         }
-        HikariConfig configuration = configuration(options);
+
         this.connections =
                 new ProvenConnections(options, configuration.getJdbcUrl(), configuration.getDataSourceProperties());
         configuration.setDataSource(connections);
         this.pool = new HikariDataSource(configuration);
         this.evictConnections = pool.getHikariPoolMXBean()::softEvictConnections;
         options.gate().ifPresent(gate -> gate.addPool(evictConnections));
+    }
+
+    /** Adds a user, for which the pool may open further connections. The pool ends when each user has closed it. */
+    synchronized PostgresPool share(int furtherConnections) {
+        users.incrementAndGet();
+        pool.setMaximumPoolSize(pool.getMaximumPoolSize() + furtherConnections);
+        return this;
     }
 
     /** Reads, on a second connection if the first is dead. */
@@ -104,15 +95,90 @@ public final class PostgresPool implements AutoCloseable {
      * @throws StoreException if none can be had
      */
     public Reserved reserve() {
-        return new Reserved(connection());
+        requireUp();
+        if (!keepsOne() || !takeTurn()) {
+            return new Reserved(connection(), () -> {});
+        }
+        try {
+            Connection connection = connection();
+            return new Reserved(connection, () -> endTurn(connection));
+        } catch (RuntimeException e) {
+            turn.release();
+            throw e;
+        }
+    }
+
+    private boolean keepsOne() {
+        return options.idleConnections() == PartitionOptions.IdleConnections.ONE;
+    }
+
+    private boolean takeTurn() {
+        return CurrentTask.isPresent()
+                ? turn.takeForTask(ConnectionTurn.PATIENCE, this::isIdleOrEmpty)
+                : turn.takeForRequest();
+    }
+
+    /** A quiet pool shrinks by one connection with each turn, and so never loses its last one. */
+    private void endTurn(Connection returned) {
+        try {
+            if (turn.isQuiet() && pool.getHikariPoolMXBean().getIdleConnections() > 1) {
+                pool.evictConnection(returned);
+            }
+        } finally {
+            turn.release();
+        }
+    }
+
+    /** Returns whether the pool is empty because the server had no free slot. */
+    boolean lacksSlot() {
+        return connections.wasServerFull() && openConnections() == 0;
+    }
+
+    private boolean hasIdleConnection() {
+        return pool.getHikariPoolMXBean().getIdleConnections() > 0;
+    }
+
+    private boolean isIdleOrEmpty() {
+        return hasIdleConnection() || openConnections() == 0;
+    }
+
+    private int openConnections() {
+        return pool.getHikariPoolMXBean().getTotalConnections();
+    }
+
+    /**
+     * Runs a ping on the connection that a quiet pool keeps, even if the gate is closed or the partition is down.
+     *
+     * @return false if nothing was sent, because the pool is busy or had no connection free in time
+     */
+    boolean ping(Duration patience, Work<?> ping) throws SQLException {
+
+        if (!keepsOne() || !turn.takeForTask(patience, this::isIdleOrEmpty)) {
+            return false;
+        }
+        Connection connection = null;
+        try (Connection idle = hasIdleConnection() ? pool.getConnection() : null) {
+            connection = idle;
+            if (idle != null) {
+                ping.on(idle);
+            }
+            return idle != null;
+        } catch (SQLException e) {
+            evictConnections.run();
+            throw e;
+        } finally {
+            Optional.ofNullable(connection).ifPresentOrElse(this::endTurn, turn::release);
+        }
     }
 
     /** A connection that one thread keeps for several statements. */
     public final class Reserved implements AutoCloseable {
 
         private final Connection connection;
+        private final Runnable afterReturn;
 
-        private Reserved(Connection connection) {
+        private Reserved(Connection connection, Runnable afterReturn) {
+            this.afterReturn = afterReturn;
             this.connection = connection;
         }
 
@@ -123,7 +189,11 @@ public final class PostgresPool implements AutoCloseable {
 
         @Override
         public void close() throws SQLException {
-            connection.close();
+            try {
+                connection.close();
+            } finally {
+                afterReturn.run();
+            }
         }
     }
 
@@ -187,6 +257,9 @@ public final class PostgresPool implements AutoCloseable {
 
     @Override
     public void close() {
+        if (users.decrementAndGet() > 0) {
+            return;
+        }
         options.gate().ifPresent(gate -> gate.removePool(evictConnections));
         connections.stopRetrying();
         pool.close();
@@ -216,8 +289,8 @@ public final class PostgresPool implements AutoCloseable {
     }
 
     private <T> T once(Work<T> work) throws SQLException {
-        try (Connection connection = connection()) {
-            return work.on(connection);
+        try (Reserved reserved = reserve()) {
+            return work.on(reserved.connection);
         }
     }
 
@@ -227,9 +300,10 @@ public final class PostgresPool implements AutoCloseable {
      */
     public Connection bulkConnection() {
         try {
-            Connection connection = passed(connections.open(Map.of("socketTimeout", seconds(BULK_TIMEOUT))));
+            Connection connection = passed(
+                    connections.open(Map.of("socketTimeout", PostgresSettings.seconds(PostgresSettings.BULK_TIMEOUT))));
             try (Statement statement = connection.createStatement()) {
-                statement.execute(pool.getConnectionInitSql() + "; " + BULK_SETTINGS);
+                statement.execute(pool.getConnectionInitSql() + "; " + PostgresSettings.BULK_SETTINGS);
                 return connection;
             } catch (SQLException e) {
                 connection.close();
@@ -260,16 +334,21 @@ public final class PostgresPool implements AutoCloseable {
         }
     }
 
-    Connection connection() {
+    private void requireUp() {
         // The audit must not wait for the probe, whose check through this pool waits for the audit.
         if (options.gate().filter(StoreGate::isExaminingThread).isEmpty()) {
             options.reachability().requireUp();
         }
+    }
+
+    /** Takes a connection out of turn. */
+    Connection connection() {
+        requireUp();
         try {
             return passed(pool.getConnection());
         } catch (SQLException e) {
             // A pool without connections is not busy: its first login is still waiting for the server.
-            if (PostgresFailures.isTimeout(e) && pool.getHikariPoolMXBean().getTotalConnections() == 0) {
+            if (PostgresFailures.isTimeout(e) && openConnections() == 0) {
                 throw options.failure(
                         StoreException.Code.UNREACHABLE, "cannot be reached; no login has completed yet", e);
             }
@@ -284,67 +363,5 @@ public final class PostgresPool implements AutoCloseable {
     /** The server may still be working on the first attempt, or have committed it, whatever became of the second. */
     private static StoreException outcomeOfFirstUnknown(StoreException second) {
         return new StoreException(StoreException.Code.OUTCOME_UNKNOWN, String.valueOf(second.getMessage()), second);
-    }
-
-    static HikariConfig configuration(PartitionOptions options) {
-        HikariConfig config = new HikariConfig();
-        config.setPoolName("partition-" + options.id());
-        List<String> hosts =
-                options.endpoints().stream().map(Endpoint::toString).toList();
-        config.setJdbcUrl("jdbc:postgresql://" + String.join(",", hosts) + "/"
-                + URLEncoder.encode(options.database(), StandardCharsets.UTF_8));
-        config.setMaximumPoolSize(options.maximumConnections());
-        // A new one takes several round trips, and a frozen item may wait for it.
-        config.setMinimumIdle(Math.min(4, options.maximumConnections()));
-        config.setKeepaliveTime(KEEP_ALIVE.toMillis());
-        config.setConnectionTimeout(Math.max(250, options.timeouts().connect().toMillis()));
-        // A store that is down at start is reported by the first operation, and used once it is back.
-        config.setInitializationFailTimeout(-1);
-        // Without it the pool asks its first connection: if that one breaks meanwhile, it refuses all later ones.
-        config.setTransactionIsolation("TRANSACTION_READ_COMMITTED");
-        config.setConnectionInitSql(sessionSetup(options.timeouts()));
-        config.addDataSourceProperty("ApplicationName", "foreshard");
-        config.addDataSourceProperty("tcpKeepAlive", "true");
-        config.addDataSourceProperty(
-                "connectTimeout", seconds(options.timeouts().connect()));
-        config.addDataSourceProperty(
-                "loginTimeout", seconds(options.timeouts().login().multipliedBy(hosts.size())));
-        if (hosts.size() > 1) {
-            config.addDataSourceProperty("targetServerType", "primary");
-            config.addDataSourceProperty("hostRecheckSeconds", "1"); // how long a standby is taken for one
-        }
-        config.addDataSourceProperty("socketTimeout", seconds(options.timeouts().socket()));
-        addTls(config, options.tls());
-        return config;
-    }
-
-    private static String sessionSetup(PartitionOptions.Timeouts timeouts) {
-        return String.join(
-                "; ",
-                // The final copy of a freeze is read by a statement after the drain: it needs a snapshot of its own.
-                "SET default_transaction_isolation = 'read committed'",
-                "SET synchronous_commit = on; SET jit = off; SET plan_cache_mode = force_generic_plan",
-                "SET statement_timeout = " + timeouts.statement().toMillis(),
-                // A proxy or a pooler answers keep-alives for a client that has vanished.
-                "SET idle_in_transaction_session_timeout = "
-                        + timeouts.socket().multipliedBy(2).toMillis(),
-                KEEP_ALIVE_SETTINGS,
-                REQUIRE_PRIMARY,
-                WARM_UP);
-    }
-
-    private static void addTls(HikariConfig config, TlsConfiguration tls) {
-        config.addDataSourceProperty("sslmode", tls.enabled() ? "verify-full" : "disable");
-        if (tls.enabled()) {
-            config.addDataSourceProperty("sslfactory", TlsSockets.class.getName());
-            tls.caFile().ifPresent(file -> config.addDataSourceProperty("sslrootcert", file));
-            tls.certificateFile().ifPresent(file -> config.addDataSourceProperty("sslcert", file));
-            tls.keyFile().ifPresent(file -> config.addDataSourceProperty("sslkey", file));
-        }
-    }
-
-    /** The driver counts in whole seconds, and 0 would mean no limit. */
-    private static String seconds(Duration duration) {
-        return Long.toString(Math.max(1, (duration.toMillis() + 999) / 1000));
     }
 }

@@ -31,13 +31,13 @@ record PostgresSchema(PartitionId id) {
     private static final long SCHEMA_LOCK = StableHash.of("foreshard/schema");
 
     /** Raise this with every change of a function. */
-    private static final int REVISION = 3;
+    private static final int REVISION = 4;
 
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard", "partition", 1, "number_change"),
             scripts("step-1.sql"),
             REVISION,
-            String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql")));
+            String.join("\n", scripts("basics.sql", "mutation.sql", "command.sql", "batch.sql", "plain.sql")));
 
     /** Returns the rule that the store goes by now. */
     DefaultRule initialize(Connection connection, DefaultRule given) throws SQLException {

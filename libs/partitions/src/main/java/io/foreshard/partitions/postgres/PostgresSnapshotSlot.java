@@ -19,7 +19,7 @@ record PostgresSnapshotSlot(PostgresPool pool) implements SnapshotSlot {
     private static final String BODY = "SELECT value FROM foreshard.item" + ROW + " AND successor = ?";
     private static final String LEND =
             "INSERT INTO foreshard.item AS i (customer, item, shadow_reads) VALUES ('', '', " + NOW + " + ?)"
-                    + " ON CONFLICT (customer, item) DO UPDATE SET shadow_reads = greatest(i.shadow_reads, excluded.shadow_reads)";
+                    + " ON CONFLICT (customer, item) DO UPDATE SET shadow_reads = greatest(i.shadow_reads, excluded.shadow_reads), fence_claim = i.fence_claim + 1";
     private static final String LOAN = "SELECT greatest(0, max(shadow_reads) - " + NOW + ") FROM foreshard.item" + ROW;
 
     private static final String REPLACE = """

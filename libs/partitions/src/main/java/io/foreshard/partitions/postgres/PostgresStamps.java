@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Keeps the stamp in a row of {@code foreshard.item} whose customer and item are empty, as no real ones are. A table or column of its own would need a new grant
- * and would stop logical subscribers. The listings of all releases begin after that row. Thread-safe.
+ * and would stop logical subscribers. The listings of all releases begin after that row. Its {@code fence_claim} counts the renewals, for {@link PostgresChangeMark}.
+ * Thread-safe.
  */
 record PostgresStamps(PostgresPool pool) implements Stamps {
 
@@ -27,14 +28,15 @@ record PostgresStamps(PostgresPool pool) implements Stamps {
 
     private static final String PROOF = """
             SELECT p.partition_id, %s AS database, %s AS incarnation, s.epoch, s.shadow_as_of, s.fields ->> 'deployment' AS deployment, s.fields ->> 'server' AS server
-            FROM foreshard.partition p LEFT JOIN foreshard.item s ON s.customer = '' AND s.item = ''""".formatted(DATABASE, INCARNATION);
+            FROM foreshard.partition p LEFT JOIN foreshard.item s ON s.customer = '' AND s.item = '' WHERE p.singleton""".formatted(DATABASE, INCARNATION);
 
     private static final String WRITE = """
             INSERT INTO foreshard.item AS i (customer, item, epoch, shadow_as_of, fields)
             SELECT '', '', a.epoch, a.millis, jsonb_build_object('deployment', a.deployment, 'server', a.server)
             FROM (VALUES (?::bigint, ?::bigint, ?::text, ?::text, ?::bigint)) a (epoch, millis, deployment, server, seen)
             WHERE a.server = concat(%s, ' ', %s) AND a.seen <= coalesce((SELECT epoch FROM foreshard.item WHERE customer = '' AND item = ''), 0)
-            ON CONFLICT (customer, item) DO UPDATE SET epoch = excluded.epoch, shadow_as_of = excluded.shadow_as_of, fields = excluded.fields
+            ON CONFLICT (customer, item) DO UPDATE SET epoch = excluded.epoch, shadow_as_of = excluded.shadow_as_of, fields = excluded.fields,
+                fence_claim = i.fence_claim + 1
             WHERE i.epoch <= excluded.epoch""".formatted(INCARNATION, DATABASE);
 
     private static final String UNDEFINED_TABLE = "42P01";

@@ -70,18 +70,21 @@ final class PostgresStatements {
 
     private static final String ITEM_COLUMNS = OWNER_COLUMNS + " i.kind, i.value, i.fields";
 
+    /** OFFSET 0 forces a look-up for each key. A plain join that was planned for an empty table would read its whole index. */
+    private static final String RECORDS_OF_KEYS = " LEFT JOIN foreshard.partition p ON p.singleton"
+            + " LEFT JOIN LATERAL (SELECT * FROM foreshard.item i WHERE i.customer = k.customer AND i.item = k.item OFFSET 0) i ON true"
+            + " LEFT JOIN LATERAL (SELECT * FROM foreshard.customer_owner c WHERE c.customer = k.customer OFFSET 0) c ON true";
+
     /** Role, what it inherits from, and data in one snapshot. */
     static final String READ_ONE = "SELECT" + ITEM_COLUMNS + " FROM foreshard.partition p"
             + " LEFT JOIN foreshard.item i ON i.customer = ? AND i.item = ?"
-            + " LEFT JOIN foreshard.customer_owner c ON c.customer = ?";
+            + " LEFT JOIN foreshard.customer_owner c ON c.customer = ? WHERE p.singleton";
 
     /** The same for many items, as long as the values before each have at most a number of bytes. */
     static final String READ_MANY = "SELECT * FROM (SELECT" + ITEM_COLUMNS
             + ", k.position, sum(coalesce(i.size, 0)::int) OVER (ORDER BY k.position) - coalesce(i.size, 0) AS bytes_before"
             + " FROM unnest(?::bytea[], ?::bytea[]) WITH ORDINALITY AS k(customer, item, position)"
-            + " CROSS JOIN foreshard.partition p"
-            + " LEFT JOIN foreshard.item i ON i.customer = k.customer AND i.item = k.item"
-            + " LEFT JOIN foreshard.customer_owner c ON c.customer = k.customer"
+            + RECORDS_OF_KEYS
             + ") found WHERE bytes_before <= ? ORDER BY position";
 
     /** Commands, each judged by what those before it left, in one transaction; an array for each argument. */
@@ -109,9 +112,8 @@ final class PostgresStatements {
             + " AND o.applied_at >= foreshard.now_millis() - ?) END AS operations"
             + " FROM unnest(?::bytea[], ?::bytea[], ?::bigint[]) WITH ORDINALITY"
             + " AS k(customer, item, operations_after, position)"
-            + " CROSS JOIN (SELECT ?::bigint AS most) m CROSS JOIN foreshard.partition p"
-            + " LEFT JOIN foreshard.item i ON i.customer = k.customer AND i.item = k.item"
-            + " LEFT JOIN foreshard.customer_owner c ON c.customer = k.customer"
+            + " CROSS JOIN (SELECT ?::bigint AS most) m"
+            + RECORDS_OF_KEYS
             // Every operation raised the version by one, so most items need not be looked at.
             + " LEFT JOIN LATERAL (SELECT i.size > m.most"
             + " OR (i.size + 100 * greatest(0, i.version - k.operations_after) > m.most"
@@ -140,7 +142,7 @@ final class PostgresStatements {
             + "SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20 AS horizon,"
             + " pg_snapshot_xmax(pg_current_snapshot())::text::bigint << 20 AS next),"
             + " f AS MATERIALIZED (SELECT CASE WHEN c.sequence > h.horizon THEN 0 ELSE c.sequence END AS sequence"
-            + " FROM foreshard.change_log_floor c CROSS JOIN h)"
+            + " FROM foreshard.change_log_floor c CROSS JOIN h WHERE c.singleton)"
             + " SELECT h.horizon, f.sequence AS floor,"
             + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text AS server,"
             + " least(floor(extract(epoch FROM now()) * 1000)::bigint, (SELECT min(l.written_at) - 1"
@@ -169,19 +171,19 @@ final class PostgresStatements {
     /** Never beyond the end: what is still to come must not be missed. A floor that is there came with a logical copy, and counts for nothing. */
     static final String RAISE_FLOOR = "UPDATE foreshard.change_log_floor f SET sequence = least(h.horizon,"
             + " greatest(?, CASE WHEN f.sequence > h.horizon THEN 0 ELSE f.sequence END))"
-            + " FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20 AS horizon) h";
+            + " FROM (SELECT pg_snapshot_xmin(pg_current_snapshot())::text::bigint << 20 AS horizon) h WHERE f.singleton";
 
-    static final String TRIM_LOG = "DELETE FROM foreshard.change_log WHERE sequence IN (SELECT l.sequence"
-            + " FROM foreshard.change_log l, foreshard.change_log_floor f WHERE l.sequence < f.sequence"
-            + " ORDER BY l.sequence LIMIT ?)";
+    static final String TRIM_LOG = "DELETE FROM foreshard.change_log WHERE ctid = ANY (ARRAY(SELECT l.ctid"
+            + " FROM foreshard.change_log l WHERE l.sequence < (SELECT f.sequence FROM foreshard.change_log_floor f WHERE f.singleton)"
+            + " ORDER BY l.sequence LIMIT ?))";
 
     /** Entries of transaction ids that are not given yet: they came with a logical copy, and writes would collide with them. */
     static final String DELETE_FUTURE = "DELETE FROM foreshard.change_log"
             + " WHERE sequence >= pg_snapshot_xmax(pg_current_snapshot())::text::bigint << 20";
 
-    /** Passes by what a move is about to delete or to take along. */
+    /** Passes by what a move is about to delete or to take along. The time is a subquery, because a volatile function cannot bound the scan of an index. */
     static final String TRIM_OPERATIONS = "DELETE FROM foreshard.operation WHERE ctid = ANY (ARRAY(SELECT o.ctid"
-            + " FROM foreshard.operation o WHERE o.applied_at < foreshard.now_millis() - ?"
+            + " FROM foreshard.operation o WHERE o.applied_at < (SELECT foreshard.now_millis() - ?)"
             + " ORDER BY o.applied_at LIMIT ? FOR UPDATE SKIP LOCKED))";
 
     static final String ROUGH_COUNT = "SELECT reltuples::bigint FROM pg_class WHERE oid = 'foreshard.item'::regclass";
@@ -193,7 +195,7 @@ final class PostgresStatements {
             + " WHERE kind IS NOT NULL) s (items, bytes)";
 
     static final String EXACT_COUNT = "SELECT count(*), coalesce(sum(size), 0) FROM foreshard.item"
-            + " WHERE kind IS NOT NULL AND (expires_at IS NULL OR expires_at > foreshard.now_millis())";
+            + " WHERE kind IS NOT NULL AND (expires_at IS NULL OR expires_at > (SELECT foreshard.now_millis()))";
 
     private PostgresStatements() {}
 }

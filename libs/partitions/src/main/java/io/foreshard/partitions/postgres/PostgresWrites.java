@@ -29,7 +29,17 @@ import java.util.stream.IntStream;
 /** Writes: one call each of the function that judges and does it. */
 record PostgresWrites(PartitionId self) {
 
-    private record Row(int position, Write write, ItemKeys keys) {}
+    record Row(int position, Write write, ItemKeys keys) {
+
+        /** The writes of one item keep their order. */
+        static List<Row> inLockOrder(List<Write> given) {
+            return IntStream.range(0, given.size())
+                    .mapToObj(i ->
+                            new Row(i, given.get(i), ItemKeys.of(given.get(i).item())))
+                    .sorted(Comparator.comparingLong(row -> row.keys().itemLock()))
+                    .toList();
+        }
+    }
 
     /** Empty if the store goes by another rule. */
     Optional<WriteOutcome> apply(
@@ -75,10 +85,7 @@ record PostgresWrites(PartitionId self) {
 
     private Optional<List<WriteOutcome>> applyAll(
             Connection connection, String sql, DefaultRule rule, List<Write> given) throws SQLException {
-        List<Row> rows = IntStream.range(0, given.size())
-                .mapToObj(i -> new Row(i, given.get(i), ItemKeys.of(given.get(i).item())))
-                .sorted(Comparator.comparingLong(row -> row.keys().itemLock()))
-                .toList();
+        List<Row> rows = Row.inLockOrder(given);
         WriteOutcome[] outcomes = new WriteOutcome[given.size()];
         boolean complete = true;
         try (PreparedStatement call = connection.prepareStatement(sql)) {
@@ -95,10 +102,9 @@ record PostgresWrites(PartitionId self) {
         return complete ? Optional.of(Arrays.asList(outcomes)) : Optional.empty();
     }
 
-    private void setAll(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
+    /** Sets the seven arrays with which both statements for batches begin. */
+    static void setIdentities(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
         List<Write> writes = rows.stream().map(Row::write).toList();
-        List<FlatMutation> mutations =
-                writes.stream().map(Write::mutation).map(FlatMutation::of).toList();
         set.items(writes, Write::item);
         set.numbers(rows, row -> row.keys().itemLock());
         set.numbers(rows, row -> row.keys().customerLock());
@@ -107,6 +113,13 @@ record PostgresWrites(PartitionId self) {
                 write -> rule.homeOf(write.item().customerId()).partition().name());
         set.numbers(writes, Write::epoch);
         set.array("uuid", writes.stream().map(write -> uuid(write.operation())).toArray(UUID[]::new));
+    }
+
+    private void setAll(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
+        List<Write> writes = rows.stream().map(Row::write).toList();
+        List<FlatMutation> mutations =
+                writes.stream().map(Write::mutation).map(FlatMutation::of).toList();
+        setIdentities(set, rule, rows);
         set.texts(mutations, mutation -> mutation.kind().name());
         set.values(mutations, FlatMutation::value);
         set.texts(mutations, FlatMutation::expiry);
@@ -128,7 +141,7 @@ record PostgresWrites(PartitionId self) {
     }
 
     /** Empty if the store goes by another rule. */
-    private Optional<WriteOutcome> outcome(ResultSet row, DefaultRule rule, Write write) throws SQLException {
+    Optional<WriteOutcome> outcome(ResultSet row, DefaultRule rule, Write write) throws SQLException {
         return switch (row.getString("outcome")) {
             case "ACCEPTED" -> Optional.of(accepted(row));
             case "REFUSED" -> Optional.of(refused(row, rule, write));
@@ -205,7 +218,7 @@ record PostgresWrites(PartitionId self) {
         return new WriteOutcome.Refused(refusal);
     }
 
-    private static UUID uuid(OperationId operation) {
+    static UUID uuid(OperationId operation) {
         return new UUID(operation.high(), operation.low());
     }
 

@@ -21,12 +21,14 @@ import org.postgresql.util.PSQLState;
 final class ProvenConnections extends PGSimpleDataSource {
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(250);
+    private static final String TOO_MANY_CONNECTIONS = "53300";
 
     private final PartitionOptions options;
     private final String url;
     private final Properties settings;
     private volatile String reportedFailure = "";
     private volatile boolean retrying = true;
+    private volatile boolean wasServerFull;
 
     ProvenConnections(PartitionOptions options, String url, Properties settings) {
         this.options = options;
@@ -40,12 +42,18 @@ final class ProvenConnections extends PGSimpleDataSource {
      */
     @Override
     public Connection getConnection() throws SQLException {
+        if (wasServerFull) {
+            // The server starts a process for each login that it refuses. Callers share the open connections meanwhile.
+            Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
+        }
         while (true) {
             try {
                 Connection connection = open(Map.of());
                 reportedFailure = "";
+                wasServerFull = false;
                 return connection;
             } catch (SQLException e) {
+                wasServerFull = TOO_MANY_CONNECTIONS.equals(e.getSQLState());
                 String failure = e.getClass().getName() + " " + e.getSQLState();
                 if (!retrying || !PostgresFailures.isServerAway(e) || !failure.equals(reportedFailure)) {
                     reportedFailure = failure;
@@ -54,6 +62,10 @@ final class ProvenConnections extends PGSimpleDataSource {
                 Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
             }
         }
+    }
+
+    boolean wasServerFull() {
+        return wasServerFull;
     }
 
     void stopRetrying() {

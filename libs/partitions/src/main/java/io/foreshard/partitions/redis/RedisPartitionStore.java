@@ -24,9 +24,11 @@ import io.foreshard.partitions.OwnerRecords;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.Stamps;
 import io.foreshard.partitions.Standbys;
+import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -392,7 +394,10 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         String from = cursor.equals(ItemPage.START) ? SCAN_BOUND : cursor;
         RedisRows answer = RedisRows.of(connections.write(
                 RedisScripts.ERASE_EXPIRED, new Arguments().text(from).number(limit)));
-        return new Sweep((int) answer.number(1), answer.text(0).equals(SCAN_BOUND) ? ItemPage.END : answer.text(0));
+        return new Sweep(
+                (int) answer.number(1),
+                answer.text(0).equals(SCAN_BOUND) ? ItemPage.END : answer.text(0),
+                answer.text(2).isEmpty() ? Optional.empty() : Optional.of(Duration.ofMillis(answer.number(2))));
     }
 
     /** Items past their expiry count until they are erased. */
@@ -405,6 +410,17 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         return new Size(
                 Long.parseLong(counters.getOrDefault("items", "0")),
                 Long.parseLong(counters.getOrDefault("bytes", "0")));
+    }
+
+    /** A write is logged, and a copy that arrives or leaves changes the size. */
+    @Override
+    public String changeMark() {
+        return endOfChangeLog() + " " + connections.ask(client -> client.hmget("fs:size", "items", "bytes"));
+    }
+
+    @Override
+    public StorePing openPing(PartitionOptions.Timeouts timeouts) {
+        return new RedisPing(options.withTimeouts(timeouts));
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Finds the customer who has a value in a column of {@code lookUps}, by asking all partitions. Strangers choose the values, so the questions are limited,
@@ -73,9 +74,9 @@ public final class CustomerLookUps implements AutoCloseable {
         private final ExecutorService threads;
         private final PostgresPool pool;
 
-        Partition(PartitionOptions options) {
+        Partition(PartitionOptions options, Function<PartitionOptions, PostgresPool> poolOf) {
             this.options = options.withMaximumConnections(CONNECTIONS);
-            this.pool = new PostgresPool(this.options);
+            this.pool = poolOf.apply(this.options);
             this.threads = new ThreadPoolExecutor(
                     CONNECTIONS,
                     CONNECTIONS,
@@ -114,12 +115,20 @@ public final class CustomerLookUps implements AutoCloseable {
 
     /** @param partitions the nearest first, which decides if several have the value */
     public CustomerLookUps(Map<String, TableGroupConfiguration> groups, List<PartitionOptions> partitions) {
+        this(groups, partitions, PostgresPool::new);
+    }
+
+    /** @param poolOf returns a pool that this object closes */
+    public CustomerLookUps(
+            Map<String, TableGroupConfiguration> groups,
+            List<PartitionOptions> partitions,
+            Function<PartitionOptions, PostgresPool> poolOf) {
         this.groups = Map.copyOf(groups);
         boolean hasLookUps =
                 groups.values().stream().anyMatch(group -> !group.lookUps().isEmpty());
         this.partitions = partitions.stream()
                 .filter(one -> hasLookUps && one.kind() == PartitionOptions.Kind.POSTGRES)
-                .map(Partition::new)
+                .map(one -> new Partition(one, poolOf))
                 .toList();
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +60,7 @@ public final class CustomerSpellings implements AutoCloseable {
 
     private final Set<String> groups;
     private final List<PartitionOptions> partitions;
+    private final Function<PartitionOptions, PostgresPool> poolOf;
     private final Map<PartitionId, PostgresPool> pools = new ConcurrentHashMap<>();
     private final Map<PartitionId, Long> failedAtNanos = new ConcurrentHashMap<>();
     private final ExecutorService threads = new ThreadPoolExecutor(
@@ -80,6 +82,13 @@ public final class CustomerSpellings implements AutoCloseable {
      * @param partitions the nearest first
      */
     public CustomerSpellings(Set<String> groups, List<PartitionOptions> partitions) {
+        this(groups, partitions, PostgresPool::new);
+    }
+
+    /** @param poolOf returns a pool that this object closes */
+    public CustomerSpellings(
+            Set<String> groups, List<PartitionOptions> partitions, Function<PartitionOptions, PostgresPool> poolOf) {
+        this.poolOf = poolOf;
         this.groups = Set.copyOf(groups);
         this.partitions = partitions.stream()
                 .filter(partition -> partition.kind() == PartitionOptions.Kind.POSTGRES)
@@ -121,7 +130,7 @@ public final class CustomerSpellings implements AutoCloseable {
             Long failedAt = failedAtNanos.get(partition.id());
             if (failedAt == null || System.nanoTime() - failedAt > PAUSE_AFTER_FAILURE.toNanos()) {
                 try {
-                    return pools.computeIfAbsent(partition.id(), id -> new PostgresPool(partition))
+                    return pools.computeIfAbsent(partition.id(), id -> poolOf.apply(partition))
                             .read(connection -> spell(connection, item));
                 } catch (StoreException e) {
                     failedAtNanos.put(partition.id(), System.nanoTime());

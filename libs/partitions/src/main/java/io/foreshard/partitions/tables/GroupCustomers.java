@@ -7,11 +7,13 @@ import io.foreshard.core.store.Role;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.SignUpRefusedException;
 import io.foreshard.partitions.TableCustomers;
+import io.foreshard.partitions.postgres.LazyMeasurement;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.partitions.postgres.VersionedSql;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.LimitedLog;
+import io.foreshard.runtime.Ticker;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -41,6 +43,16 @@ final class GroupCustomers implements TableCustomers {
 
     private static final String KEY_TYPE = "SELECT key_type FROM foreshard_tables.table_group WHERE name = ?";
 
+    /** It changes with the rows of the groups' tables and their partitions, and locks none of them. A server that keeps no statistics always counts as changed. */
+    private static final String CHANGE_MARK = """
+            WITH RECURSIVE part (id) AS (
+                SELECT to_regclass(name)::oid FROM foreshard_tables.member
+                UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+            SELECT concat_ws(' ', pg_postmaster_start_time(), sum(pg_relation_filenode(id)::bigint),
+                sum(pg_stat_get_tuples_inserted(id) + pg_stat_get_tuples_updated(id) + pg_stat_get_tuples_deleted(id)),
+                CASE WHEN NOT current_setting('track_counts')::boolean THEN now() END)
+            FROM part""";
+
     /** The SQLSTATE with which a sign-up refuses an id that the key column cannot hold. */
     private static final String WRONG_KEY = "22P02";
 
@@ -55,10 +67,15 @@ final class GroupCustomers implements TableCustomers {
     private final PostgresPool pool;
     private final OldCopies oldCopies;
     private final LimitedLog failures = LimitedLog.oncePerOutage(LOG);
+    private final Ticker ticker;
+    private final LazyMeasurement<Long> measurement;
     private volatile long bytes;
-    private volatile long measureAtNanos = System.nanoTime();
+    private volatile long measureAtNanos;
 
-    GroupCustomers(PartitionId id, PostgresPool pool, OldCopies oldCopies) {
+    GroupCustomers(PartitionId id, PostgresPool pool, OldCopies oldCopies, Ticker ticker) {
+        this.ticker = ticker;
+        this.measureAtNanos = ticker.nanos();
+        this.measurement = new LazyMeasurement<>(this::measure, ticker);
         this.oldCopies = oldCopies;
         this.id = id;
         this.pool = pool;
@@ -192,10 +209,10 @@ final class GroupCustomers implements TableCustomers {
     /** A table that a schema change has locked does not make the partition unreachable: the last estimate stays. */
     @Override
     public long bytes() {
-        if (System.nanoTime() - measureAtNanos >= 0) {
-            measureAtNanos = System.nanoTime() + MEASURE_EVERY.toNanos();
+        if (ticker.nanos() - measureAtNanos >= 0) {
+            measureAtNanos = ticker.nanos() + MEASURE_EVERY.toNanos();
             try {
-                bytes = hasFunctions() ? measure() : 0;
+                bytes = hasFunctions() ? measurement.at(changeMark()) : 0;
                 failures.recovered();
             } catch (StoreException e) {
                 failures.warn("the size of the table groups stays as it was last measured: {}", e.getMessage());
@@ -203,6 +220,10 @@ final class GroupCustomers implements TableCustomers {
             }
         }
         return bytes;
+    }
+
+    private String changeMark() {
+        return pool.read(connection -> Statements.one(connection, CHANGE_MARK, row -> row.getString(1)));
     }
 
     private long measure() {

@@ -26,6 +26,7 @@ import io.foreshard.partitions.postgres.RowItems;
 import io.foreshard.partitions.tables.CustomerRecords.Call;
 import io.foreshard.runtime.Callbacks;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.Ticker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class TableGroupStore implements RowItems {
         this.cutovers = new CutoverWorkers(options, pool);
         this.copying = Executors.newFixedThreadPool(MAX_OPEN_SHADOWS, DaemonThreads.named("copy-" + options.id()));
         this.deleting = Executors.newSingleThreadExecutor(DaemonThreads.named("delete-" + options.id()));
-        this.customers = new GroupCustomers(options.id(), pool, new OldCopies(pool, deleting));
+        this.customers = new GroupCustomers(options.id(), pool, new OldCopies(pool, deleting), Ticker.SYSTEM);
         this.queue = new BatchQueue<>(
                 options.id().name() + "-tables",
                 1,

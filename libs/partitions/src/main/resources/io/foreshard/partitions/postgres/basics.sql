@@ -1,7 +1,7 @@
 -- The functions that writes and commands share.
 
 CREATE OR REPLACE FUNCTION foreshard.now_millis() RETURNS bigint LANGUAGE sql VOLATILE AS $$
-    SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint
+    SELECT floor(date_part('epoch', clock_timestamp()) * 1000)::bigint
 $$;
 
 CREATE OR REPLACE FUNCTION foreshard.fields_size(p_fields jsonb) RETURNS bigint LANGUAGE sql IMMUTABLE AS $$
@@ -44,7 +44,7 @@ BEGIN
     SELECT c.home, c.epoch INTO home, epoch FROM foreshard.customer_owner c WHERE c.customer = p_customer;
     stale := false;
     IF NOT FOUND THEN
-        SELECT p.rule_epoch <> p_rule_epoch INTO stale FROM foreshard.partition p;
+        SELECT p.rule_epoch <> p_rule_epoch INTO stale FROM foreshard.partition p WHERE p.singleton;
         home := p_rule_home;
         epoch := p_rule_epoch;
     END IF;

@@ -193,7 +193,7 @@ BEGIN
         END IF;
         v_epoch := v_known.epoch;
     ELSE
-        SELECT p.rule_epoch INTO v_epoch FROM foreshard.partition p;
+        SELECT p.rule_epoch INTO v_epoch FROM foreshard.partition p WHERE p.singleton;
     END IF;
     IF p_epoch <= v_epoch
         OR EXISTS (SELECT FROM foreshard.item i WHERE i.customer = p_customer AND i.version > 0) THEN
@@ -220,10 +220,13 @@ DECLARE
     v_lock bigint := pg_backend_pid();
     v_item bytea := int8send(v_lock); -- its own: nobody else's warming up waits for this one
 BEGIN
-    SELECT * INTO STRICT v_partition FROM foreshard.partition;
+    SELECT * INTO STRICT v_partition FROM foreshard.partition WHERE singleton;
     PERFORM foreshard.apply_mutation(
         '', v_item, v_lock, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, v_partition.partition_id,
         v_partition.rule_epoch, gen_random_uuid(), 1, 'PUT', 'STRING', '', NULL, 'NEVER', NULL, 'ALWAYS', false, NULL, NULL, NULL);
+    PERFORM foreshard.apply_set(
+        '', v_item, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, gen_random_uuid(), '', NULL, false,
+        v_lock, v_partition.partition_id, v_partition.rule_epoch, 1);
     PERFORM foreshard.execute_command(
         '', v_item, v_lock, v_lock, v_lock, v_partition.partition_id, v_partition.rule_epoch, v_partition.partition_id,
         'THAW', 1, 1, NULL, 0, 0, NULL, NULL, NULL, 0, NULL, '[]', 0, true);

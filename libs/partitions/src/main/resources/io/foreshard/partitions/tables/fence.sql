@@ -42,7 +42,9 @@ END
 $$;
 
 -- Admits the transaction to a customer in its one spelling, and returns whether the customer is being copied, so that writes have to be logged.
-CREATE OR REPLACE FUNCTION foreshard_tables.admit(p_group text, p_customer text) RETURNS boolean LANGUAGE plpgsql STRICT AS $$
+-- The application's session keeps its plans, which may date from when there were no owner records. The settings end with the call.
+CREATE OR REPLACE FUNCTION foreshard_tables.admit(p_group text, p_customer text) RETURNS boolean
+LANGUAGE plpgsql STRICT SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     o record;
     g record;
@@ -118,7 +120,7 @@ $$;
 -- For statements that write the rows of many customers: whether the fence accepts this customer's. A customer for whom it is true stays until the transaction
 -- ends, as after enter(). It is also true for a row without a customer. VOLATILE, so that it reads the role as it is after the wait for the lock.
 CREATE OR REPLACE FUNCTION foreshard_tables.is_home(p_group text, p_customer anycompatible) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp COST 1000 AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET jit = off COST 1000 AS $$
 DECLARE
     v_customer text COLLATE "default" := p_customer::text;
 BEGIN
@@ -141,7 +143,7 @@ $$;
 
 -- Logs that a row was touched, if its customer is being copied. An empty id stands for all rows of the table.
 CREATE OR REPLACE FUNCTION foreshard_tables.touch(p_group text, p_customer text, p_position integer, p_id text[]) RETURNS void
-LANGUAGE plpgsql STRICT AS $$
+LANGUAGE plpgsql STRICT SET enable_seqscan = off SET jit = off AS $$
 BEGIN
     INSERT INTO foreshard_tables.touched
     SELECT log, p_position, p_id FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer AND log IS NOT NULL;

@@ -3,12 +3,14 @@ package io.foreshard.partitions.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.TlsConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.ChangeLogPage;
+import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStoreContractTest;
 import io.foreshard.core.store.StoreException;
@@ -114,9 +116,9 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest implements Sna
     }
 
     /** The upper bits of a sequence are the transaction. */
-    private long transactionsOf(List<PartitionStore.Write> batch) {
+    private long transactionsOf(PartitionStore store, List<PartitionStore.Write> batch) {
         long start = here.endOfChangeLog();
-        here.apply(batch).forEach(StoreFixture::accepted);
+        store.apply(batch).forEach(StoreFixture::accepted);
         List<ChangeLogPage.Entry> entries = here.changesSince(start, 1_000).entries();
         assertEquals(batch.size(), entries.size());
         return entries.stream().map(entry -> entry.sequence() >> 20).distinct().count();
@@ -124,16 +126,39 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest implements Sna
 
     @Test
     void aBatchOfWritesIsOneTransaction() {
-        assertEquals(1, transactionsOf(batch(50)));
+        assertEquals(1, transactionsOf(here, batch(50)));
+    }
+
+    /** This shows that the contract reaches the functions for plain writes. */
+    @Test
+    void plainWritesDoWithoutTheGeneralFunction() {
+        execute(hereServer, DATABASE, List.of("REVOKE EXECUTE ON FUNCTION foreshard.apply_mutation FROM PUBLIC"));
+        try {
+            List<PartitionStore.Write> created = batch(16);
+            ItemId item = created.get(0).item();
+            assertEquals(1, transactionsOf(here, created));
+            StoreFixture.write(here, item, 1, StoreFixture.put("41"));
+            StoreFixture.write(here, item, 1, new Mutation.Add(1));
+            assertEquals(StoreFixture.answer(StoreFixture.text("42"), 3), here.read(item, 1));
+            assertThrows(StoreException.class, () -> StoreFixture.write(here, item, 1, new Mutation.Delete(false)));
+        } finally {
+            execute(hereServer, DATABASE, List.of("GRANT EXECUTE ON FUNCTION foreshard.apply_mutation TO PUBLIC"));
+        }
     }
 
     /** Release 0.1 made stores without it, and whoever starts this one may have no right to add it. */
     @Test
     void aStoreWithoutTheFunctionForBatchesTakesThemOneByOne() {
-        execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.number_change"));
-        assertEquals(50, transactionsOf(batch(50)));
+        execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.apply_plain, foreshard.apply_set"));
+        // The shared store would avoid these functions for the rest of the contract.
+        try (PartitionStore service = open(HERE, hereServer, "foreshard_services")) {
+            StoreFixture.write(service, itemAt(HERE), 1, StoreFixture.put("v"));
+            assertEquals(1, transactionsOf(service, batch(50)));
+            execute(hereServer, DATABASE, List.of("DROP FUNCTION foreshard.number_change"));
+            assertEquals(50, transactionsOf(service, batch(50)));
+        }
         open(HERE, hereServer, OWNER).close();
-        assertEquals(1, transactionsOf(batch(50)));
+        assertEquals(1, transactionsOf(here, batch(50)));
     }
 
     /** Of a user who may use the tables and create nothing, in a database that takes no writes for now. */

@@ -9,6 +9,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.store.Fence;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.partitions.postgres.Statements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -47,6 +48,22 @@ class FenceIT {
     @AfterAll
     void stop() {
         shops.close();
+    }
+
+    @Test
+    void theFenceScansNoOwnerRecordsHoweverFewThereWere() throws SQLException {
+        shops.executeAsSuperuser(EU, "VACUUM ANALYZE foreshard_tables.owner");
+        try (Connection application = shops.connect(EU)) {
+            application.setAutoCommit(false);
+            Statements.run(application, "SELECT foreshard_tables.is_home('shop', " + NUMBERS.incrementAndGet() + ")");
+            Statements.run(application, "SELECT foreshard_tables.enter('shop', '" + NUMBERS.incrementAndGet() + "')");
+
+            assertEquals(
+                    Optional.of("0"),
+                    Statements.text(
+                            application, "SELECT seq_scan FROM pg_stat_xact_user_tables WHERE relname = 'owner'"));
+            assertEquals(Optional.of("on"), Statements.text(application, "SHOW enable_seqscan"));
+        }
     }
 
     /** A fence that looks right, made of the real one, and the situation that shows what it lacks. */

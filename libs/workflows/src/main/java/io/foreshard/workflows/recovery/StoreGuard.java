@@ -74,6 +74,13 @@ public final class StoreGuard implements AutoCloseable {
         this.examiner = examiner.apply(this.options);
     }
 
+    /** Guards a partition for a sidecar in this region. There may be many sidecars, so each keeps only one idle connection. */
+    public static StoreGuard ofSidecar(
+            ForeshardConfiguration configuration, PartitionConfiguration partition, Region from, EtcdClient etcd) {
+        PartitionOptions options = ConfiguredPartitions.optionsUnverified(configuration, partition, from);
+        return new StoreGuard(partition, options.withIdleConnections(PartitionOptions.IdleConnections.ONE), etcd);
+    }
+
     /** Guards a partition as a service in this region reaches it. */
     public static StoreGuard of(
             ForeshardConfiguration configuration,

@@ -1,0 +1,155 @@
+package io.foreshard.partitions.postgres;
+
+import io.foreshard.core.DefaultRule;
+import io.foreshard.core.store.ItemValue;
+import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.Mutation.Expiry;
+import io.foreshard.core.store.MutationRules;
+import io.foreshard.core.store.PartitionStore.Write;
+import io.foreshard.core.store.WriteOutcome;
+import io.foreshard.partitions.codec.FlatMutation;
+import io.foreshard.partitions.postgres.PostgresWrites.Row;
+import io.foreshard.runtime.Ticker;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Sends unconditional SETs and INCRs to the functions of {@code plain.sql}, and leaves every other batch to {@link PostgresWrites}. Results are empty if the
+ * store goes by another rule. Thread-safe.
+ */
+final class PlainWrites {
+
+    private static final String APPLY_SET =
+            "SELECT * FROM foreshard.apply_set(?, ?, ?, ?, ?, ?, ?, ?, nullif(?, 0), ?, ?, ?, ?, ?)";
+    private static final String APPLY_PLAIN =
+            "SELECT * FROM foreshard.apply_plain(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
+    private static final String UNDEFINED_FUNCTION = "42883";
+
+    /** The sum of two numbers of 18 digits cannot overflow. */
+    private static final long MAX_AMOUNT = 999_999_999_999_999_999L;
+
+    /** A store lacks the functions until its owner has updated it. Each attempt costs a round trip and a line in the server's log. */
+    static final Duration PAUSE_WITHOUT_FUNCTIONS = Duration.ofMinutes(5);
+
+    private final PostgresWrites rowByRow;
+    private final Ticker ticker;
+    private volatile long usableFromNanos;
+
+    PlainWrites(PostgresWrites rowByRow, Ticker ticker) {
+        this.rowByRow = rowByRow;
+        this.ticker = ticker;
+        this.usableFromNanos = ticker.nanos();
+    }
+
+    Optional<WriteOutcome> apply(Connection connection, DefaultRule rule, Write write) throws SQLException {
+        if (isUsable() && isPlain(write.mutation())) {
+            try {
+                return applyPlain(connection, rule, List.of(write)).map(outcomes -> outcomes.get(0));
+            } catch (SQLException e) {
+                pauseOrThrow(e);
+            }
+        }
+        return rowByRow.apply(connection, rule, write.item(), write.epoch(), write.operation(), write.mutation());
+    }
+
+    Optional<List<WriteOutcome>> applyAll(Connection connection, DefaultRule rule, List<Write> writes)
+            throws SQLException {
+        if (isUsable() && writes.stream().allMatch(write -> isPlain(write.mutation()))) {
+            try {
+                return applyPlain(connection, rule, writes);
+            } catch (SQLException e) {
+                pauseOrThrow(e);
+            }
+        }
+        return rowByRow.applyAll(connection, rule, writes);
+    }
+
+    private boolean isUsable() {
+        return ticker.nanos() - usableFromNanos >= 0;
+    }
+
+    private void pauseOrThrow(SQLException failure) throws SQLException {
+        if (!UNDEFINED_FUNCTION.equals(failure.getSQLState())) {
+            throw failure;
+        }
+        usableFromNanos = ticker.nanos() + PAUSE_WITHOUT_FUNCTIONS.toNanos();
+    }
+
+    private static boolean isPlain(Mutation mutation) {
+        if (mutation instanceof Mutation.Add add) {
+            return -MAX_AMOUNT <= add.delta() && add.delta() <= MAX_AMOUNT;
+        }
+        return mutation instanceof Mutation.Put put
+                && put.condition() == Mutation.Condition.ALWAYS
+                && !put.returnPrevious()
+                && put.value() instanceof ItemValue.StringValue
+                && put.value().size() <= MutationRules.MAX_VALUE_BYTES;
+    }
+
+    private Optional<List<WriteOutcome>> applyPlain(Connection connection, DefaultRule rule, List<Write> writes)
+            throws SQLException {
+        if (writes.size() == 1
+                && writes.get(0).mutation() instanceof Mutation.Put put
+                && (put.expiry() instanceof Expiry.Never || put.expiry() instanceof Expiry.After)) {
+            return applySet(connection, rule, writes.get(0), put).map(List::of);
+        }
+        List<Row> rows = Row.inLockOrder(writes);
+        try (PreparedStatement call = connection.prepareStatement(APPLY_PLAIN)) {
+            setArrays(new Parameters(call), rule, rows);
+            try (ResultSet answers = call.executeQuery()) {
+                return outcomes(answers, rule, rows);
+            }
+        }
+    }
+
+    private Optional<WriteOutcome> applySet(Connection connection, DefaultRule rule, Write write, Mutation.Put put)
+            throws SQLException {
+        ItemKeys keys = ItemKeys.of(write.item());
+        try (PreparedStatement call = connection.prepareStatement(APPLY_SET)) {
+            Parameters set = new Parameters(call);
+            set.add(keys.customer().array(), keys.item().array(), keys.itemLock(), keys.customerLock());
+            set.add(rule.homeOf(write.item().customerId()).partition().name(), write.epoch());
+            set.add(PostgresWrites.uuid(write.operation()), PostgresRows.bytes(put.value()));
+            set.add(FlatMutation.of(put).expiryMillis(), write.onlyIfKnown());
+            setConstants(set, rule);
+            try (ResultSet answer = call.executeQuery()) {
+                answer.next();
+                return rowByRow.outcome(answer, rule, write);
+            }
+        }
+    }
+
+    private void setArrays(Parameters set, DefaultRule rule, List<Row> rows) throws SQLException {
+        List<FlatMutation> mutations = rows.stream()
+                .map(row -> FlatMutation.of(row.write().mutation()))
+                .toList();
+        PostgresWrites.setIdentities(set, rule, rows);
+        set.bytes(mutations, mutation -> PostgresRows.bytes(mutation.value().orElse(null)));
+        set.texts(mutations, FlatMutation::expiry);
+        set.numbers(mutations, mutation -> mutation.value().isPresent() ? mutation.expiryMillis() : mutation.delta());
+        set.array("boolean", rows.stream().map(row -> row.write().onlyIfKnown()).toArray(Boolean[]::new));
+        setConstants(set, rule);
+    }
+
+    private void setConstants(Parameters set, DefaultRule rule) throws SQLException {
+        set.add(PostgresSchema.RULE_LOCK, rowByRow.self().name(), rule.epoch(), MutationRules.MAX_VALUE_BYTES);
+    }
+
+    /** A write without an answer is repeated with its batch, like one that went by another rule. */
+    private Optional<List<WriteOutcome>> outcomes(ResultSet answers, DefaultRule rule, List<Row> rows)
+            throws SQLException {
+        Map<Integer, WriteOutcome> byPosition = new TreeMap<>();
+        while (answers.next()) {
+            Row row = rows.get(answers.getInt("place") - 1);
+            rowByRow.outcome(answers, rule, row.write()).ifPresent(outcome -> byPosition.put(row.position(), outcome));
+        }
+        return byPosition.size() == rows.size() ? Optional.of(List.copyOf(byPosition.values())) : Optional.empty();
+    }
+}
