@@ -5,6 +5,7 @@ import io.foreshard.core.keys.ClientKey;
 import io.foreshard.core.keys.KeyRule;
 import io.foreshard.core.keys.KeyRules;
 import java.io.Serializable;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +78,7 @@ public sealed interface KeyRuleEntry extends Serializable {
         for (String fields : List.of(subject + ", ?" + bound, bound + ", ?" + subject)) {
             Matcher form = Pattern.compile("\\{" + fields + "}").matcher(text.strip());
             if (form.matches()) {
-                Duration staleIfError = DurationText.parse(form.group("bound"));
+                Duration staleIfError = parseBound(form.group("bound"));
                 return form.group("kind").equals("rule")
                         ? new ForRule(KeyRule.parse(form.group("pattern")), staleIfError)
                         : new ForKeys(form.group("pattern"), staleIfError);
@@ -88,6 +89,24 @@ public sealed interface KeyRuleEntry extends Serializable {
             throw new IllegalArgumentException("'" + text + "' lacks staleIfError");
         }
         return new Plain(KeyRule.parse(text));
+    }
+
+    private static Duration parseBound(String text) {
+        try {
+            return DurationText.parse(text);
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
+            throw new InvalidBound(e);
+        }
+    }
+
+    /** An entry has the right form, but its {@code staleIfError} is no duration. The message says what is expected. */
+    final class InvalidBound extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1L;
+
+        private InvalidBound(RuntimeException cause) {
+            super("a duration such as 30s, 10m, 1h or 7d for staleIfError", cause);
+        }
     }
 
     /** Returns the rules that name customers, in their order. */

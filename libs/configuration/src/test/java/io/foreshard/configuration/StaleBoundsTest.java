@@ -80,7 +80,8 @@ class StaleBoundsTest {
             [{keys: "*", staleIfError: 5s}]                                    | above the 5s of sidecar.stalenessBound
             [{keys: "*", staleIfError: 999d}]                                  | at most 365d
             [{keys: "*", staleIfError: 1h}], standingCopies: {lifetime: 0s}    | standing copies
-            [{keys: "*", staleIfError: soon}]                                  | mappings such as
+            [{keys: "*", staleIfError: soon}]                                  | 1h or 7d for staleIfError
+            [{keys: "*", staleIfError: 3600}]                                  | 1h or 7d for staleIfError
             [{keys: "*", mode: bounded, staleIfError: 1h}]                     | mappings such as
             [{rule: "sess:{customer}"}]                                        | mappings such as
             """)

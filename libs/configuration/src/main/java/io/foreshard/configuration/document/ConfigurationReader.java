@@ -1,6 +1,7 @@
 package io.foreshard.configuration.document;
 
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.KeyRuleEntry;
 import io.foreshard.configuration.NeededSecrets;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.Violation;
@@ -174,7 +175,10 @@ final class ConfigurationReader {
             value = option.type().parse(text);
         } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
             String wrong = option.type().list() ? firstUnparsable(option, text).orElse(shown) : shown;
-            violations.add(new Violation(name(path), wrong, option.type().expected(), remedy(option, path)));
+            String expected = e instanceof KeyRuleEntry.InvalidBound
+                    ? String.valueOf(e.getMessage())
+                    : option.type().expected();
+            violations.add(new Violation(name(path), wrong, expected, remedy(option, path)));
             return;
         }
         if (!option.admits(value)) {
