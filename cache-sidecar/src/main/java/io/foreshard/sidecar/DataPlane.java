@@ -64,7 +64,7 @@ final class DataPlane implements AutoCloseable {
                 cacheable);
         ReadPath.Caches caches = new ReadPath.Caches(local, regional, settings.staleBounds());
         this.reads = new ReadPath(staleness, settings.cacheTimeToLive(), caches, shadows, homes, clock);
-        this.writes = new WritePath(local, regional, caches.staleBounds(), homes, clock);
+        this.writes = new WritePath(caches, homes, clock);
         this.updates = new Updates(reads, writes, settings.requestTimeout());
     }
 

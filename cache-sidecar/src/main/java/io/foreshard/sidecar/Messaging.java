@@ -44,7 +44,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /** All that this process writes to Kafka, with one producer, and follows there. Thread-safe. */
 final class Messaging {
 
-    private static final Duration CATCH_UP_EVERY = Duration.ofMillis(250);
+    private static final Duration CATCH_UP_EVERY = Duration.ofSeconds(1);
     private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(5);
 
     /** Of a requested migration. The write that needs it waits for seconds only, and the next one asks again. */
@@ -128,8 +128,8 @@ final class Messaging {
 
     /** Applies the change logs of all partitions to the targets, in the background. */
     void followChanges(ChangeFollower.Targets targets) {
-        Duration clockSkew = Staleness.clockSkew(configuration.sidecar().stalenessBound());
-        var follower = new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, clockSkew, schemas, clock);
+        var follower =
+                new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, configuration.sidecar(), schemas, clock);
         supervisor.start(Task.every("cache-catch-up", CATCH_UP_EVERY, targets.regional()::catchUp));
         supervisor.startLoop("change-follower", follower);
     }

@@ -51,7 +51,10 @@ final class Prefetching {
     private static final int MAX_HINTS = 10_000;
 
     /** Changes and fetches of this time share their calls to Kafka, Redis and the homes. */
-    private static final Duration KEEPER_PAUSE = Duration.ofMillis(100);
+    private static final Duration KEEPER_PAUSE = Duration.ofMillis(150);
+
+    /** A keeper without fetches waits this long for the next change. */
+    private static final Duration IDLE_KEEPER_WAIT = Duration.ofMillis(500);
 
     private final ForeshardConfiguration configuration;
     private final SidecarSettings settings;
@@ -111,7 +114,7 @@ final class Prefetching {
         RunRegions runs = new RunRegions(region);
         Prefetcher prefetcher =
                 resources.add(new Prefetcher(intake, onRequest, runs, homes, plane.reads(), metrics.registry(), clock));
-        supervisor.start(prefetcher.task());
+        prefetcher.start(supervisor);
         traffic.count(prefetcher::fetchedBytes);
         supervisor.start(traffic.task(messaging::book));
         metrics.watch(plane.reads());
@@ -145,7 +148,7 @@ final class Prefetching {
 
     private static void keep(CacheKeeper keeper, Refresher refresher) {
         try {
-            keeper.follow();
+            keeper.follow(refresher.isBusy() ? KEEPER_PAUSE.dividedBy(2) : IDLE_KEEPER_WAIT);
             refresher.run();
         } catch (IOException e) {
             throw new UncheckedIOException("the region's cache: " + e.getMessage(), e);

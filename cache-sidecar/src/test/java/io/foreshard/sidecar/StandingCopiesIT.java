@@ -360,7 +360,7 @@ class StandingCopiesIT {
         }
         call(eu, "HSET", "jo:kept-hash", "name", "Jo");
         await("a copy", SOON, () -> call(us, "HLEN", "jo:kept-hash").equals(":1\r\n") && stands("jo:kept-hash", "Jo"));
-        assertEquals("$-1\r\n", call(reader, "GET", "nobody:kept"));
+        await("a miss", SOON, () -> call(reader, "GET", "nobody:kept").equals("$-1\r\n"));
         call(eu, "SET", "jo:kept-expiring", "old", "EX", "4");
         call(reader, "GET", "jo:kept-expiring");
         call(reader, "SET", "warm:up", "1");

@@ -1,10 +1,9 @@
 package io.foreshard.sidecar.changes;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.access.Stamp;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.TopicFollower;
-import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.regional.KeeperProgress;
 import io.foreshard.sidecar.regional.StandingIndex;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -37,11 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class CacheKeeper implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CacheKeeper.class);
-    private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
-
-    /** A batch is one script, which keeps Redis from answering reads. */
-    private static final int BATCH = 500;
 
     private static final int MAX_BATCHES_PER_CALL = 50;
 
@@ -61,16 +55,15 @@ public final class CacheKeeper implements AutoCloseable {
             Duration clockSkew,
             SchemaSource schemas,
             InstantSource clock) {
-        this.properties = TopicFollower.properties(client);
-        this.properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH);
+        this.properties = ChangeReader.consumerProperties(client);
         this.topic = topic;
         this.index = index;
         this.nearby = Set.copyOf(nearby);
         this.reader = new ChangeReader(schemas, clockSkew, clock);
     }
 
-    /** Applies the changes that have arrived. After any failure, the next call begins anew from what Redis has stored. */
-    public synchronized void follow() throws IOException {
+    /** Applies the changes that have arrived, and waits if there are none. After any failure, the next call begins anew from what Redis has stored. */
+    public synchronized void follow(Duration maxWait) throws IOException {
         boolean continues = false;
         try {
             Term current = term;
@@ -79,7 +72,7 @@ public final class CacheKeeper implements AutoCloseable {
                 term = current;
                 current.seek();
             }
-            continues = current.applyBatches();
+            continues = current.applyBatches(maxWait);
         } finally {
             if (!continues) {
                 close();
@@ -104,10 +97,6 @@ public final class CacheKeeper implements AutoCloseable {
     /** An offset alone would also fit a topic that was truncated or created anew. */
     private static String identity(ConsumerRecord<byte[], byte[]> changed) {
         return changed.offset() + " " + changed.timestamp() + " " + Arrays.hashCode(changed.value());
-    }
-
-    private static String latestIn(int stream) {
-        return "latest/" + stream;
     }
 
     /** An unbroken sequence of batches. */
@@ -135,7 +124,8 @@ public final class CacheKeeper implements AutoCloseable {
             consumer.assign(partitions);
             Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(partitions, ASK_TIMEOUT);
             consumer.endOffsets(partitions, ASK_TIMEOUT).forEach((partition, end) -> {
-                String latest = progress.get(latestIn(partition.partition())).orElse("-1");
+                String latest = progress.get(KeeperProgress.latestIn(partition.partition()))
+                        .orElse("-1");
                 long offset = Long.parseLong(latest.split(" ", -1)[0]);
                 if (isSameSpread && offset >= beginnings.getOrDefault(partition, end) && offset < end) {
                     consumer.seek(partition, offset);
@@ -148,18 +138,18 @@ public final class CacheKeeper implements AutoCloseable {
         }
 
         /** Returns whether this term goes on. */
-        boolean applyBatches() throws IOException {
-            boolean continues = applyBatch();
+        boolean applyBatches(Duration maxWait) throws IOException {
+            boolean continues = applyBatch(maxWait);
             for (int batches = 1; continues && isBehind && batches < MAX_BATCHES_PER_CALL; batches++) {
-                continues = applyBatch();
+                continues = applyBatch(maxWait);
             }
             return continues;
         }
 
-        private boolean applyBatch() throws IOException {
+        private boolean applyBatch(Duration maxWait) throws IOException {
             changes.clear();
-            ConsumerRecords<byte[], byte[]> batch = consumer.poll(POLL);
-            isBehind = batch.count() == BATCH;
+            ConsumerRecords<byte[], byte[]> batch = consumer.poll(maxWait);
+            isBehind = batch.count() == ChangeReader.BATCH;
             for (ConsumerRecord<byte[], byte[]> changed : batch) {
                 String identity = identity(changed);
                 String first = expected.remove(changed.partition());
@@ -167,14 +157,15 @@ public final class CacheKeeper implements AutoCloseable {
                     followFrom(changed.partition(), reader.latestMillis());
                 }
                 reader.read(changed, streams, this);
-                progress.set(latestIn(changed.partition()), identity);
+                progress.set(KeeperProgress.latestIn(changed.partition()), identity);
             }
             return batch.isEmpty() || (index.follow(changes, progress) && !hasTopicGrown);
         }
 
         @Override
-        public void changed(PartitionId home, Key key, Stamp stamp, boolean closing) {
-            changes.add(new StandingIndex.Change(key, stamp, closing, !nearby.contains(home)));
+        public void changed(PartitionId home, RegionalCache.Logged change) {
+            changes.add(
+                    new StandingIndex.Change(change.key(), change.stamp(), change.closing(), !nearby.contains(home)));
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.foreshard.sidecar.changes;
 
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.PartitionId;
-import io.foreshard.core.access.Stamp;
+import io.foreshard.core.access.Staleness;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.ConsumerLoop;
@@ -17,21 +19,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the change logs of all partitions: drops copies that were overwritten, and advances the watermarks. After a gap it starts again
+ * Follows the change logs of all partitions: drops the copies in this process that were overwritten, and advances the watermarks. After a gap it starts again
  * at the end, and copies from before are no longer known to be current. Runs on one thread.
  */
 public final class ChangeFollower implements Runnable, ChangeReader.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration GATHERING = Duration.ofMillis(75);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
     private final ConsumerLoop loop;
@@ -42,6 +46,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private boolean hasTopicGrown;
     private final Map<String, String> senders = new HashMap<>();
     private final Targets targets;
+    private final StaleBounds staleBounds;
     private final InstantSource clock;
     private final ChangeReader reader;
 
@@ -56,13 +61,14 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
             Map<String, String> clientProperties,
             String topic,
             Targets targets,
-            Duration clockSkew,
+            SidecarSettings settings,
             SchemaSource schemas,
             InstantSource clock) {
-        this.reader = new ChangeReader(schemas, clockSkew, clock);
+        this.reader = new ChangeReader(schemas, Staleness.clockSkew(settings.stalenessBound()), clock);
+        this.staleBounds = settings.staleBounds();
         this.loop = new ConsumerLoop(
                 new ConsumerLoop.Settings(
-                        TopicFollower.properties(clientProperties),
+                        ChangeReader.consumerProperties(clientProperties),
                         Duration.ZERO,
                         "topic '" + topic + "' cannot be followed, and cached items expire until it can"),
                 this::follow);
@@ -91,8 +97,17 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         LOG.info("following the changes of all partitions in topic '{}'", topic);
         own.markConnected();
         while (!own.isOver() && !hasTopicGrown) {
-            consumer.poll(POLL).forEach(this::accept);
+            acceptNext(consumer);
             own.markConnected();
+        }
+    }
+
+    /** A fetch costs as much as hundreds of records, so the next ones gather for a moment unless this process is behind. */
+    private void acceptNext(KafkaConsumer<byte[], byte[]> consumer) {
+        ConsumerRecords<byte[], byte[]> batch = consumer.poll(ChangeReader.QUIET_POLL);
+        batch.forEach(this::accept);
+        if (!batch.isEmpty() && batch.count() < ChangeReader.BATCH) {
+            LockSupport.parkNanos(GATHERING.toNanos());
         }
     }
 
@@ -101,14 +116,19 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     }
 
     @Override
-    public void changed(PartitionId home, Key key, Stamp stamp, boolean closing) {
-        if (closing) {
-            targets.local().closing(key, stamp, clock.millis());
+    public void changed(PartitionId home, RegionalCache.Logged change) {
+        Key key = change.key();
+        // The floors keep this process from older copies in Redis, which only stale reads could serve beyond the bound.
+        if (staleBounds.isOn() && staleBounds.boundOf(key.item()).isPresent()) {
+            targets.regional().ensureApplied(change);
+        }
+        if (change.closing()) {
+            targets.local().closing(key, change.stamp(), clock.millis());
+            targets.regional().leaving(key);
         } else {
-            targets.local().written(key, stamp, clock.millis());
+            targets.local().written(key, change.stamp(), clock.millis());
             targets.written().accept(key);
         }
-        targets.regional().invalidate(key, stamp, closing);
     }
 
     @Override

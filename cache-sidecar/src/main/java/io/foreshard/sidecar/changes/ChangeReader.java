@@ -8,16 +8,25 @@ import io.foreshard.schemas.ItemChange;
 import io.foreshard.schemas.codec.Decoded;
 import io.foreshard.schemas.codec.RecordCodec;
 import io.foreshard.schemas.codec.SchemaSource;
+import io.foreshard.schemas.topics.TopicFollower;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.RegionalCache;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Says what the records of {@code item-changes} mean for a cache: which copies are outdated, and until when the others are current. For one thread. */
 final class ChangeReader {
+
+    /** A poll returns at most this many records. The keeper applies them in one script, which keeps Redis from answering reads. */
+    static final int BATCH = 500;
+
+    static final Duration QUIET_POLL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeReader.class);
 
@@ -27,8 +36,8 @@ final class ChangeReader {
 
     /** A cache that follows the change logs. A stream is a partition of the topic, and times are clock milliseconds. */
     interface Follower {
-        /** @param closing whether the home is about to change, so that its log no longer covers the item */
-        void changed(PartitionId home, Key key, Stamp stamp, boolean closing);
+        /** A change is closing if the home is about to change, so that its log no longer covers the item. */
+        void changed(PartitionId home, RegionalCache.Logged change);
 
         /** Any change in this stream may have been missed until then. */
         void followFrom(int stream, long millis);
@@ -52,6 +61,15 @@ final class ChangeReader {
         this.clock = clock;
     }
 
+    /** Returns the properties of a consumer whose fetches wait at Kafka until there is a record. Its owner pauses between polls, so that records gather. */
+    static Map<String, Object> consumerProperties(Map<String, String> client) {
+        Map<String, Object> properties = TopicFollower.properties(client);
+        properties.put(ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1);
+        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) QUIET_POLL.toMillis());
+        properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, BATCH);
+        return properties;
+    }
+
     /** Returns the latest time that any process's clock may show now. */
     long latestMillis() {
         return clock.millis() + clockSkewMillis;
@@ -61,7 +79,8 @@ final class ChangeReader {
     void read(ConsumerRecord<byte[], byte[]> changed, int streams, Follower follower) {
         try {
             if (codec.tryDecode(changed.value()) instanceof Decoded.Value<ItemChange> decoded) {
-                apply(decoded.value(), changed.partition(), streams, follower);
+                var position = new RegionalCache.Position(changed.partition(), changed.offset(), changed.timestamp());
+                apply(decoded.value(), position, streams, follower);
                 return;
             }
         } catch (IllegalArgumentException e) {
@@ -71,7 +90,8 @@ final class ChangeReader {
         follower.followFrom(changed.partition(), latestMillis());
     }
 
-    private void apply(ItemChange change, int stream, int streams, Follower follower) {
+    private void apply(ItemChange change, RegionalCache.Position position, int streams, Follower follower) {
+        int stream = position.stream();
         String customer = change.getCustomerId();
         String item = change.getItemId();
         if (change.getKind() == ChangeKind.HEARTBEAT) {
@@ -81,9 +101,11 @@ final class ChangeReader {
         } else {
             follower.changed(
                     new PartitionId(change.getPartition()),
-                    Key.of(new ItemId(customer, item)),
-                    new Stamp(change.getEpoch(), change.getVersion()),
-                    change.getKind() == ChangeKind.FREEZE);
+                    new RegionalCache.Logged(
+                            Key.of(new ItemId(customer, item)),
+                            new Stamp(change.getEpoch(), change.getVersion()),
+                            change.getKind() == ChangeKind.FREEZE,
+                            position));
         }
     }
 

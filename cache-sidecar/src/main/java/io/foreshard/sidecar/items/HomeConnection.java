@@ -157,8 +157,8 @@ final class HomeConnection implements AutoCloseable {
                     .map(read -> new PartitionStore.Located(
                             read.key().item(), read.home().epoch()))
                     .toList();
-            reachability.requireUp();
-            List<ReadOutcome> outcomes = store.readUpTo(located, HeapShare.ONE_READ.bytes());
+            List<ReadOutcome> outcomes =
+                    reachability.request(() -> store.readUpTo(located, HeapShare.ONE_READ.bytes()));
             if (outcomes.isEmpty()) {
                 throw new IllegalStateException("it has answered none of " + batch.size() + " reads");
             }
@@ -249,8 +249,7 @@ final class HomeConnection implements AutoCloseable {
                                 step.mutation(),
                                 perhapsNew.contains(write.key().item().customerId()))))
                 .toList();
-        reachability.requireUp();
-        return settings.writes().apply(store, writes);
+        return reachability.request(() -> settings.writes().apply(store, writes));
     }
 
     /** The customers that this batch might create although they belong elsewhere. A write whose customer was placed is never refused for that again. */

@@ -23,6 +23,7 @@ public final class HomeException extends RuntimeException {
         SILENCE,
         IN_DOUBT,
         BEHIND_UNKNOWN,
+        NO_CACHE,
         NO_ROOM
     }
 
@@ -94,6 +95,19 @@ public final class HomeException extends RuntimeException {
     static HomeException notServing(Key key, String why) {
         return new HomeException(
                 Routing.Reason.OVERLOADED, "TRYAGAIN the home of '" + key + "' cannot do this at present: " + why);
+    }
+
+    /** For a distant key under {@code staleIfError}, whose older copy could answer later. */
+    static HomeException withoutCache(Key key) {
+        return new HomeException(
+                Routing.Reason.UNREACHABLE,
+                "UNAVAILABLE '" + key + "' has staleIfError, and the region's cache does not answer",
+                Detail.NO_CACHE);
+    }
+
+    /** For a write of such a key that was sent already. */
+    static HomeException writtenWithoutCache(Key key) {
+        return of(key, Routing.Reason.UNKNOWN, "it has staleIfError, and the region's cache does not answer");
     }
 
     /** For a question about the home of a customer who has none at present. */

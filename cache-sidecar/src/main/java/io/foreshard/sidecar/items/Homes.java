@@ -130,12 +130,18 @@ public final class Homes implements AutoCloseable {
 
     /** Strict reads, those of one home in one round trip, those of several in parallel. In the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
-        List<CompletableFuture<ItemCopy>> results = new ArrayList<>(keys.size());
+        return read(keys, key -> key, key -> map.locate(key.item()));
+    }
+
+    /** The same for a caller that has work to do between finding a home and asking it. */
+    <T> List<CompletableFuture<ItemCopy>> read(
+            List<T> wanted, Function<T, Key> keyOf, Function<T, CompletableFuture<Home>> locate) {
+        List<CompletableFuture<ItemCopy>> results = new ArrayList<>(wanted.size());
         Map<PartitionId, List<HomeRequest.Read>> groups = new HashMap<>();
-        for (Key key : keys) {
-            HomeRequest.Read read = new HomeRequest.Read(key);
+        for (T one : wanted) {
+            HomeRequest.Read read = new HomeRequest.Read(keyOf.apply(one));
             results.add(read.result());
-            CompletableFuture<Home> located = map.locate(key.item());
+            CompletableFuture<Home> located = locate.apply(one);
             if (located.isDone() && !located.isCompletedExceptionally()) {
                 address(read, located.join());
                 groups.computeIfAbsent(read.home().partition(), id -> new ArrayList<>())
@@ -187,6 +193,10 @@ public final class Homes implements AutoCloseable {
     /** Whether it is in this region. */
     public Tier tierOf(PartitionId home) {
         return settings.nearby().contains(home) ? Tier.LOCAL_HOME : Tier.REMOTE_HOME;
+    }
+
+    boolean isFar(Home home) {
+        return !settings.nearby().contains(home.partition());
     }
 
     private Optional<HomeConnection> connection(PartitionId id) {

@@ -67,6 +67,12 @@ public record ItemCopy(
         return with(untilMillis, origin);
     }
 
+    /** Returns what a write at the same home has made of this copy. It is kept no longer, so only reads keep an item in a cache. */
+    ItemCopy after(Written written, ItemValue next, long askedAtMillis) {
+        return new ItemCopy(key, next, home, written.version(), written.endMillis(), askedAtMillis, watermark)
+                .keptUntil(keptUntilMillis);
+    }
+
     ItemCopy with(long untilMillis, Origin other) {
         return new ItemCopy(key, value, home, version, expiresAtMillis, asOfMillis, watermark, untilMillis, other);
     }

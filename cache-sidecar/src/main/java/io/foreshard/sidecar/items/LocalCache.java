@@ -47,6 +47,10 @@ public final class LocalCache {
         }
     }
 
+    boolean isOff() {
+        return off;
+    }
+
     /** Returns whether a copy of this key may be in this region. */
     boolean allows(Key key) {
         return allowed.test(key);

@@ -24,6 +24,9 @@ public final class Lookup extends CompletableFuture<Served> {
     /** Whether the region's cache has kept that beyond its time to live. */
     boolean isStanding;
 
+    /** Whether the region's cache was asked without leaving a marker, because the home was not known. */
+    boolean isTokenDeferred;
+
     /** Whether only the home may answer. */
     boolean isStrict;
 

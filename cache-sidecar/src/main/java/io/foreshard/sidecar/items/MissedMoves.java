@@ -3,37 +3,72 @@ package io.foreshard.sidecar.items;
 import io.foreshard.core.Home;
 import io.foreshard.runtime.Callbacks;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 
 /**
  * Brings back requests that were sent to another region for an item that is in this one. The map misses a move if its watch is cut off, and the former home
  * cannot name the next one if it is cut off too. Thread-safe; nothing blocks.
- *
- * @param dispatch sends a request to a home
  */
-record MissedMoves(HomeMap map, BiConsumer<HomeRequest<?>, Home> dispatch) {
+final class MissedMoves {
 
     /** This is longer than a round trip to any region, and much shorter than it takes until a home counts as down. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    /** Nearly all requests are answered in time, so they share one timer, which runs only while some are abroad. */
+    private static final Executor NEXT_SWEEP =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final HomeMap map;
+    private final BiConsumer<HomeRequest<?>, Home> dispatch;
+
+    /** The queues of the homes bound this. */
+    private final Map<HomeRequest<?>, Long> sentAtNanos = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean isSweepScheduled = new AtomicBoolean();
+
+    /** @param dispatch sends a request to a home */
+    MissedMoves(HomeMap map, BiConsumer<HomeRequest<?>, Home> dispatch) {
+        this.map = map;
+        this.dispatch = dispatch;
+    }
+
     /** If the request stays unanswered and a store of this region owns its item, that store gets it too. */
     void watch(HomeRequest<?> request) {
-        if (!request.leaveRegion()) {
-            return;
+        if (request.leaveRegion()) {
+            sentAtNanos.put(request, System.nanoTime());
+            Callbacks.whenDone(request.result(), (result, failure) -> sentAtNanos.remove(request));
+            scheduleSweep();
         }
-        CompletableFuture<Boolean> isAnswered = request.result()
-                .handle((result, failure) -> true)
-                .completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        Callbacks.onSuccess(isAnswered, answered -> {
-            if (!answered && request.isAbroad()) {
-                Callbacks.onSuccess(
-                        map.ownedHere(request.key().item(), Duration.ZERO),
-                        owner -> owner.ifPresent(
-                                home -> request.handOver().ifPresent(next -> dispatch.accept(next, home))));
+    }
+
+    private void scheduleSweep() {
+        if (isSweepScheduled.compareAndSet(false, true)) {
+            NEXT_SWEEP.execute(Callbacks.reporting(this::sweep));
+        }
+    }
+
+    private void sweep() {
+        isSweepScheduled.set(false);
+        long now = System.nanoTime();
+        sentAtNanos.forEach((request, sent) -> {
+            if (now - sent < PATIENCE.toNanos()) {
+                scheduleSweep();
+            } else if (sentAtNanos.remove(request) != null && request.isAbroad()) {
+                bringBack(request);
             }
         });
+    }
+
+    private void bringBack(HomeRequest<?> request) {
+        Callbacks.onSuccess(
+                map.ownedHere(request.key().item(), Duration.ZERO),
+                owner -> owner.ifPresent(home -> request.handOver().ifPresent(next -> dispatch.accept(next, home))));
     }
 
     /** A store may have named the home that has failed, and the item may have moved on from there. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>the cache of this process, which also holds prefetched copies;
  *   <li>a shadow that a migration keeps in this region, in place of the caches: its store counts the demand;
- *   <li>the region's Redis;
+ *   <li>the region's Redis, where {@link RegionalLookups} expects a gain;
  *   <li>the item's home, by the shard map;
  *   <li>if that is unreachable, an older copy that {@link StaleReads} allows.
  * </ol>
@@ -45,6 +45,8 @@ public final class ReadPath {
     private final Shadows shadows;
     private final Homes homes;
     private final StaleReads stale;
+    private final StaleCopyGuard guard;
+    private final RegionalLookups regionalLookups;
     private final InstantSource clock;
     private final Map<Key, Lookup> atHome = new ConcurrentHashMap<>();
     private final ByteBudget fromRegion = new ByteBudget(HeapShare.FROM_REGION.bytes());
@@ -89,6 +91,8 @@ public final class ReadPath {
         this.shadows = shadows;
         this.homes = homes;
         this.stale = new StaleReads(caches, staleness.clockSkew(), homes, clock);
+        this.guard = new StaleCopyGuard(caches, homes);
+        this.regionalLookups = new RegionalLookups(local, regional, homes);
         this.clock = clock;
     }
 
@@ -218,11 +222,10 @@ public final class ReadPath {
                 others.add(lookup);
                 continue;
             }
-            Callbacks.whenDone(shadows.read(lookup.key, oldest), (found, failure) -> {
+            Callbacks.whenDone(shadows.read(lookup.key, oldest).thenCompose(guard::readShadow), (found, failure) -> {
                 ItemCopy copy = failure == null ? found.orElse(null) : null;
                 if (copy != null && local.admitsCopy(copy.key(), copy.stamp(), copy.asOfMillis())) {
                     local.written(copy.key(), copy.stamp(), clock.millis());
-                    stale.saw(copy);
                     answer(lookup, copy, Tier.SHADOW);
                 } else {
                     askRegion(List.of(lookup));
@@ -232,7 +235,6 @@ public final class ReadPath {
         askRegion(others);
     }
 
-    /** For keys that policies forbid here it is not asked. */
     private void askRegion(List<Lookup> lookups) {
         AtomicInteger pending = new AtomicInteger(lookups.size());
         for (Lookup lookup : lookups) {
@@ -242,11 +244,7 @@ public final class ReadPath {
                     takeFromRegion(lookups);
                 }
             };
-            if (local.allows(lookup.key)) {
-                regional.read(lookup.key, found -> confirmIfOld(lookup, found, then));
-            } else {
-                then.accept(Found.NOTHING);
-            }
+            regionalLookups.read(lookup, found -> confirmIfOld(lookup, found, then));
         }
     }
 
@@ -362,12 +360,11 @@ public final class ReadPath {
 
     /** Those of one home in one round trip. */
     private void askHomes(List<Lookup> lookups) {
-        var answers = homes.read(lookups.stream().map(lookup -> lookup.key).toList());
+        var answers = homes.read(lookups, lookup -> lookup.key, regionalLookups::locate);
         for (int i = 0; i < answers.size(); i++) {
             Lookup lookup = lookups.get(i);
-            Callbacks.whenDone(answers.get(i), (copy, failure) -> {
+            Callbacks.whenDone(guard.read(lookup.key, answers.get(i)), (copy, failure) -> {
                 if (failure == null) {
-                    stale.saw(copy);
                     answer(lookup, keep(lookup, copy), homes.tierOf(copy.home().partition()));
                 } else {
                     fallBack(lookup, failure);
@@ -406,10 +403,8 @@ public final class ReadPath {
         boolean isAwaited = lookup.isPrefetch() && homes.tierOf(read.home().partition()) == Tier.REMOTE_HOME;
         ItemCopy held = isAwaited ? copy.with(lookup.keepUntilMillis, ItemCopy.Origin.AWAITED) : copy;
         // No cache ever answers for a strict key, so a copy of it would only spread sessions over the regions.
-        if (!lookup.key.isStrict()
-                && local.fill(held, lookup.token, now)
-                && copy.watermark().clocksAgree()) {
-            regional.fill(copy, lookup.found.token());
+        if (!lookup.key.isStrict() && local.fill(held, lookup.token, now)) {
+            regionalLookups.fill(lookup, copy);
         }
         return copy;
     }
@@ -420,7 +415,7 @@ public final class ReadPath {
         } else if (lookup.isPrefetch()) {
             local.keep(lookup.key, lookup.keepUntilMillis);
         }
-        if (lookup.isDemand && !tier.isCache() && lookup.found.isKnown()) {
+        if (lookup.isDemand && !lookup.isStrict && !tier.isCache() && tier != Tier.SHADOW) {
             noteUse(lookup.key, copy.home(), copy.endMillis(), true);
         }
         lookup.complete(new Served(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
@@ -447,7 +442,7 @@ public final class ReadPath {
 
     private void noteUse(Key key, Home home, long endMillis, boolean isRead) {
         if (!key.isStrict() && StandingRule.livesLongEnough(endMillis, clock.millis())) {
-            regional.used(new RegionalCache.Use(key, homes.tierOf(home.partition()) == Tier.REMOTE_HOME, isRead));
+            regional.used(new RegionalCache.Use(key, homes.isFar(home), isRead));
         }
     }
 

@@ -31,6 +31,28 @@ public interface RegionalCache extends AutoCloseable {
     /** @param then called once: by the event loop that called, else by any */
     void read(Key key, Consumer<Found> then);
 
+    /** Reads like {@link #read}, but takes no token if nothing is there. */
+    default void readWithoutMarker(Key key, Consumer<Found> then) {
+        read(key, then);
+    }
+
+    /** Returns whether the cache answers. */
+    default boolean isUp() {
+        return true;
+    }
+
+    /** Names a record of {@code item-changes} by its Kafka partition, offset and timestamp. */
+    record Position(int stream, long offset, long timestampMillis) {}
+
+    /** A change that this process has read in a change log. */
+    record Logged(Key key, Stamp stamp, boolean closing, Position position) {}
+
+    /** Makes sure that a change is applied even if the keeper does not do it, and that {@link #recall} never returns the copy from before it. */
+    default void ensureApplied(Logged change) {}
+
+    /** Notes that an item's home is about to change. */
+    default void leaving(Key key) {}
+
     /** Keeps a copy, unless the item has changed since the token was given, or a newer copy is there. */
     void fill(ItemCopy copy, Bytes token);
 
@@ -68,20 +90,23 @@ public interface RegionalCache extends AutoCloseable {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
-    /** Completes once the cache has taken all earlier invalidations, or has failed to. The result never fails. */
-    default CompletableFuture<?> flush() {
+    /** Completes with whether the cache has taken all earlier invalidations. The result never fails. */
+    default CompletableFuture<Boolean> flush() {
         return CompletableFuture.completedFuture(true);
     }
 
     /** Counts a read that a copy has answered in place of its unreachable home, for {@code foreshard status}. */
     default void countStaleRead() {}
 
-    /** Sends the invalidations and counts that the cache has not got yet. It is to be called regularly. */
+    /** Sends the invalidations, uses and counts that the cache has not got yet. It is to be called every second. */
     default void catchUp() {}
+
+    /** No state of an item is above this one. */
+    Stamp ANY_STATE = new Stamp(Long.MAX_VALUE, 0);
 
     /** Drops the copy of an item that may have changed, whatever its state. */
     default void discard(Key key) {
-        invalidate(key, new Stamp(Long.MAX_VALUE, 0), true);
+        invalidate(key, ANY_STATE, true);
     }
 
     /**

@@ -42,18 +42,21 @@ final class StaleReads {
         StaleIfError rule = new StaleIfError(bound.get(), clockSkew);
         return regional.recall(key).thenApply(found -> {
             long now = clock.millis();
-            Optional<ItemCopy> allowed =
-                    found.filter(copy -> rule.allows(failure.asReadFailure(), pingOf(copy), evidenceOf(copy), now));
+            Optional<ItemCopy> allowed = found.filter(this::isDistant)
+                    .filter(copy -> rule.allows(failure.asReadFailure(), pingOf(copy), evidenceOf(copy), now));
             allowed.ifPresent(copy -> noteServed(copy, now));
             return allowed;
         });
     }
 
-    /** A store has answered with this state. Strict reads and shadows fill no regional cache, so an older copy could otherwise outlast this process there. */
-    void saw(ItemCopy current) {
-        if (boundOf(current.key()).isPresent()) {
-            regional.invalidate(current.key(), current.stamp(), false);
-        }
+    /** {@link StaleCopyGuard} lets clients learn of local changes without Redis, so the copy must come from another region, and its item must not be here now. */
+    private boolean isDistant(ItemCopy copy) {
+        return homes.isFar(copy.home())
+                && homes.map()
+                        .known(copy.key().item())
+                        .filter(home ->
+                                !homes.isFar(home) && home.epoch() > copy.home().epoch())
+                        .isEmpty();
     }
 
     long served() {

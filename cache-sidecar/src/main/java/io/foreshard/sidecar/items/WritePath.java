@@ -1,6 +1,5 @@
 package io.foreshard.sidecar.items;
 
-import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.store.Mutation;
 import java.time.InstantSource;
@@ -8,14 +7,35 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Every write goes to the item's home. Before it is answered, all older copies are dropped from the caches, so that the connection reads
- * what it wrote. Thread-safe; nothing blocks; results fail with {@link HomeException}.
+ * Every write goes to the item's home. Before it is answered, this process stops serving older copies, so that the connection reads what it wrote. The
+ * region's keeper drops the copy in Redis when the change log reports the write. Thread-safe; nothing blocks; results fail with {@link HomeException}.
  */
-public record WritePath(
-        LocalCache local, RegionalCache regional, StaleBounds staleBounds, Homes homes, InstantSource clock) {
+public final class WritePath {
+
+    private final LocalCache local;
+    private final RegionalCache regional;
+    private final StaleCopyGuard guard;
+    private final Homes homes;
+    private final InstantSource clock;
 
     /** One change of one key. */
     public record Change(Key key, Mutation mutation) {}
+
+    public WritePath(ReadPath.Caches caches, Homes homes, InstantSource clock) {
+        this.local = caches.local();
+        this.regional = caches.regional();
+        this.guard = new StaleCopyGuard(caches, homes);
+        this.homes = homes;
+        this.clock = clock;
+    }
+
+    public Homes homes() {
+        return homes;
+    }
+
+    public InstantSource clock() {
+        return clock;
+    }
 
     /** For the writes of one connection. */
     public WriteSequence newSequence() {
@@ -25,33 +45,29 @@ public record WritePath(
     /** All changes in parallel, but those of one key in their order, after what the sequence has been given before. */
     public List<CompletableFuture<Written>> write(List<Change> changes, WriteSequence sequence) {
         return changes.stream()
-                .map(change -> afterInvalidation(change.key(), write(change, sequence)))
+                .map(change -> guard.write(change.key(), () -> write(change, sequence)))
                 .toList();
     }
 
     private CompletableFuture<Written> write(Change change, WriteSequence sequence) {
         long token = local.token(change.key());
+        ItemCopy held = local.get(change.key());
+        long askedAtMillis = clock.millis();
         return sequence.write(change.key(), change.mutation())
                 .exceptionallyCompose(failure -> {
                     discardIfInDoubt(change.key(), failure);
                     return CompletableFuture.failedFuture(failure);
                 })
                 .thenApply(written -> {
-                    local.wrote(written.key(), written.stamp(), token, clock.millis());
-                    regional.invalidate(written.key(), written.stamp(), false);
-
+                    long now = clock.millis();
+                    local.wrote(written.key(), written.stamp(), token, now);
+                    // Unread keys stay out of the cache, and distant ones have standing copies.
+                    if (held != null && held.home().equals(written.home()) && !homes.isFar(written.home())) {
+                        written.valueAfter(change.mutation())
+                                .ifPresent(value -> local.fill(held.after(written, value, askedAtMillis), token, now));
+                    }
                     return written;
                 });
-    }
-
-    /** Under {@code staleIfError}, other sidecars would serve the earlier value for a long time if this process ended between the reply and the invalidation. */
-    private CompletableFuture<Written> afterInvalidation(Key key, CompletableFuture<Written> write) {
-        if (!staleBounds.isOn() || staleBounds.boundOf(key.item()).isEmpty()) {
-            return write;
-        }
-        return write.handle((written, failure) ->
-                        failure == null && homes.tierOf(written.home().partition()) == Tier.LOCAL_HOME)
-                .thenCompose(isAtHome -> isAtHome ? write : regional.flush().thenCompose(flushed -> write));
     }
 
     /** If the home is cut off, no change log will report whether the write was done, and the copy from before it could answer for a long time. */

@@ -2,21 +2,24 @@ package io.foreshard.sidecar.items;
 
 import io.foreshard.core.Home;
 import io.foreshard.core.access.Stamp;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
 import io.foreshard.core.store.WriteOutcome;
+import java.util.Optional;
 
 /**
  * A write that the home judged. Immutable.
  *
  * @param version of the item afterwards
  * @param endMillis when the item ends by the home's clock: 0 if the write has left it without a value, and {@link ItemCopy#NEVER} if it does not expire
+ * @param isRepeated whether the home has answered from its memory of an earlier attempt
  */
-public record Written(Key key, Mutation.Reply reply, Home home, long version, long endMillis) {
+public record Written(Key key, Mutation.Reply reply, Home home, long version, long endMillis, boolean isRepeated) {
 
     static Written of(Key key, Mutation mutation, Home home, WriteOutcome.Accepted accepted) {
         boolean gone = accepted.version() == 0 || deletes(mutation, accepted.reply());
         long end = gone ? 0 : accepted.expiresAtMillis().orElse(ItemCopy.NEVER);
-        return new Written(key, accepted.reply(), home, accepted.version(), end);
+        return new Written(key, accepted.reply(), home, accepted.version(), end, accepted.repeated());
     }
 
     /** Other writes can end an item too, such as the removal of a hash's last field. The next read shows that. */
@@ -26,6 +29,19 @@ public record Written(Key key, Mutation.Reply reply, Home home, long version, lo
                     && deletes(conditional.change(), reply);
         }
         return mutation instanceof Mutation.Delete && !(reply instanceof Mutation.Reply.Failed);
+    }
+
+    /** Returns the string that a {@code SET} has left. Other writes may have followed the first attempt of a repeated one. */
+    Optional<ItemValue> valueAfter(Mutation mutation) {
+        boolean isDone = reply instanceof Mutation.Reply.Done && !isRepeated && endMillis > 0;
+        return isDone && mutation instanceof Mutation.Put put && leavesString(put)
+                ? Optional.of(put.value())
+                : Optional.empty();
+    }
+
+    /** A time that has passed by the home's clock deletes the item, and the reply does not show that. */
+    private static boolean leavesString(Mutation.Put put) {
+        return put.value() instanceof ItemValue.StringValue && !(put.expiry() instanceof Mutation.Expiry.At);
     }
 
     public Stamp stamp() {

@@ -22,6 +22,7 @@ public final class HintIntake implements TopicHandler<PrefetchHint> {
     private final PrefetchSchedule schedule;
     private final InstantSource clock;
     private final MeterRegistry registry;
+    private volatile Runnable onHint = () -> {};
 
     public HintIntake(
             Region region,
@@ -39,12 +40,17 @@ public final class HintIntake implements TopicHandler<PrefetchHint> {
                 .register(registry);
     }
 
+    void onHint(Runnable listener) {
+        onHint = listener;
+    }
+
     @Override
     public void accept(PrefetchHint hint) {
         if (!hint.getRegion().equals(region.name())) {
             return;
         }
         PrefetchSchedule.Admission admission = offer(hint(hint));
+        onHint.run();
         Counter.builder("foreshard.prefetch.hints")
                 .description("Prefetch hints of the planner for this region")
                 .tag("outcome", admission.name())

@@ -9,7 +9,10 @@ import io.foreshard.core.prefetch.PrefetchSchedule;
 import io.foreshard.core.prefetch.RequestPrefetch;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.DaemonThreads;
+import io.foreshard.runtime.RunningTask;
+import io.foreshard.runtime.Supervisor;
 import io.foreshard.runtime.Task;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
@@ -50,6 +53,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Prefetcher.class);
     private static final Duration TICK = Duration.ofMillis(50);
+    private static final Duration IDLE_TICK = Duration.ofMillis(400);
     private static final long YIELD_MILLIS = 5;
     private static final long EXPIRE_MILLIS = 1000;
     private static final int BATCH = 100;
@@ -80,6 +84,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private final BlockingQueue<Outcome> outcomes = new ArrayBlockingQueue<>(MAX_OUTCOMES);
     private final AtomicInteger missesInWork = new AtomicInteger();
     private long expiredAtMillis;
+    private volatile Runnable expectWork = () -> {};
 
     /** @param requested whether a client has requested the prefetched copy; else it was dropped before */
     private record Outcome(Key key, boolean requested) {}
@@ -109,13 +114,22 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
                 .failureMeans("the planner's hints are not followed at present");
     }
 
+    /** Starts that task, and lets it back off until there is a hint or an outcome. */
+    public void start(Supervisor supervisor) {
+        RunningTask ticks = supervisor.start(task().idlingUpTo(IDLE_TICK));
+        expectWork = ticks::expectWork;
+        intake.onHint(expectWork);
+    }
+
     public long fetchedBytes() {
         return (long) metrics.fetchedBytes.count();
     }
 
     private void tickOnOwnThread() throws InterruptedException {
         try {
-            own.submit(this::tick).get();
+            if (!own.submit(this::tick).get()) {
+                CurrentTask.reportIdle();
+            }
         } catch (ExecutionException e) {
             throw new IllegalStateException("prefetching failed", e);
         }
@@ -141,6 +155,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         if (!outcomes.offer(outcome)) {
             metrics.dropped.increment();
         }
+        expectWork.run();
     }
 
     /** What the same customers are likely to request next may be fetched in the same round trip. */
@@ -274,10 +289,16 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         }
     }
 
-    private void tick() {
+    /** Returns whether there was work. */
+    private boolean tick() {
         long now = clock.millis();
+        List<PrefetchSchedule.Planned> due = intake.due(now);
+        boolean hasWork = !due.isEmpty()
+                || !outcomes.isEmpty()
+                || !busy.isEmpty()
+                || !waiting.values().stream().allMatch(Deque::isEmpty);
         countOutcomes();
-        for (PrefetchSchedule.Planned hint : intake.due(now)) {
+        for (PrefetchSchedule.Planned hint : due) {
             ifFar(hint.item(), home -> weigh(onRequest.hinted(hint, clock.millis()), home, hint.expiresAtMillis()));
         }
         waiting.keySet().forEach(home -> dispatch(home, now));
@@ -286,6 +307,7 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
             ledger.expire(now);
         }
         metrics.counts = ledger.counts();
+        return hasWork;
     }
 
     private void countOutcomes() {

@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ public final class Refresher {
 
     private static final int MAX_UNDER_WAY = 200;
 
+    /** While nothing is due, the index is trimmed and measured only this often. */
+    private static final Duration IDLE_LOOK = Duration.ofSeconds(4);
+
     private final StandingIndex index;
     private final RegionalCache regional;
     private final PrefetchHomes homes;
@@ -37,6 +41,7 @@ public final class Refresher {
     private final Counter refreshedBytes;
     private final Counter failures;
     private final Map<Key, CompletableFuture<Optional<Settled>>> underWay = new HashMap<>();
+    private long nextLookNanos = System.nanoTime();
     private volatile long bytes;
     private volatile long copies;
 
@@ -85,6 +90,17 @@ public final class Refresher {
                     .count());
             index.settle(settled);
         }
+        if (index.hasDue() || !settled.isEmpty() || System.nanoTime() - nextLookNanos >= 0) {
+            beginDueFetches();
+        }
+    }
+
+    public boolean isBusy() {
+        return index.hasDue() || !underWay.isEmpty();
+    }
+
+    private void beginDueFetches() throws IOException {
+        nextLookNanos = System.nanoTime() + IDLE_LOOK.toNanos();
         StandingIndex.Page page = index.take(MAX_UNDER_WAY - underWay.size());
         bytes = page.bytes();
         copies = page.copies();

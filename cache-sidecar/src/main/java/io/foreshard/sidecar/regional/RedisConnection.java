@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedisConnection extends ChannelInboundHandlerAdapter implements RedisReplies.Receiver {
 
+    private static final int IDLE_PROBE_SECONDS = 4;
     private static final int BUFFER_BYTES = 8 << 10;
     private static final long TIMEOUT_NANOS = RegionalRedis.TIMEOUT.toNanos();
 
@@ -50,6 +51,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
     private final RedisReplies replies = new RedisReplies(this);
     private @Nullable Channel channel;
     private @Nullable Future<?> keepAlive; // also asks for the role; firewalls forget idle connections silently
+    private int secondsUntilProbe;
     private boolean watched;
     private boolean greeted;
     private boolean closed;
@@ -87,7 +89,15 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         return Arrays.stream(words).map(word -> word.getBytes(UTF_8)).toList();
     }
 
+    /** A connection that is in use is probed every second. */
+    private void probeIfDue() {
+        if (--secondsUntilProbe <= 0) {
+            probeRole();
+        }
+    }
+
     private void probeRole() {
+        secondsUntilProbe = IDLE_PROBE_SECONDS;
         var unused = sendAhead(ROLE_PROBE);
     }
 
@@ -124,6 +134,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
 
     /** Call {@link #flush} afterwards. */
     void send(Command command) {
+        secondsUntilProbe = 0;
         if (closed) {
             command.end("connection closed");
         } else if (greeted) {
@@ -198,7 +209,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter implements Redi
         channel = context.channel();
         pending.forEach(this::write);
         flush();
-        keepAlive = EventLoops.repeat(loop, this::probeRole, 1, TimeUnit.SECONDS);
+        keepAlive = EventLoops.repeat(loop, this::probeIfDue, 1, TimeUnit.SECONDS);
     }
 
     @Override

@@ -10,10 +10,12 @@ import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Callbacks;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lane;
 import io.foreshard.sidecar.items.RegionalCache;
+import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Watermarks;
 import io.foreshard.sidecar.log.Allowance;
 import io.foreshard.sidecar.memory.HeapShare;
@@ -24,15 +26,16 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +53,6 @@ public final class RedisRegionalCache implements RegionalCache {
 
     private static final int MAX_CHANGES = 50_000;
     private static final int CHANGES_PER_BATCH = 256;
-    private static final int MAX_PURGES = 100;
 
     /** The copies that wait to be written may take this many bytes. */
     private static final long MAX_WAITING_BYTES = Math.min(64 << 20, HeapShare.FILLS.bytes());
@@ -58,11 +60,9 @@ public final class RedisRegionalCache implements RegionalCache {
     /** One command carries at most this many bytes of copies, so that Redis can take them within the timeout. */
     private static final long BYTES_PER_FILL = 1 << 20;
 
-    private static final String KEYS_PER_PAGE = "1000";
-    private static final long PURGE_AGAIN_MILLIS = 500;
-    private static final long FLUSH_MILLIS = 1000;
+    private static final long FLUSH_MILLIS = 2000;
 
-    /** Uses that bring no copy are noted at most this often per second, so that a flood of writes does not hold up the fills. */
+    /** Writes of distant items are noted at most this often per second, so that a flood of writes does not hold up the fills. */
     private static final int MINOR_USES_PER_SECOND = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(RedisRegionalCache.class);
@@ -75,12 +75,13 @@ public final class RedisRegionalCache implements RegionalCache {
     private final FastThreadLocal<RegionalReads> readsOfThisThread = new FastThreadLocal<>();
     private final RegionalCacheMetrics metrics;
     private final Availability availability;
-    private final ScheduledExecutorService timer;
     private final Lane<Change> changes;
-    private final Lane<Purge> purges;
+    private final RegionalPurges purges;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final Allowance minorUses = new Allowance(MINOR_USES_PER_SECOND);
     private final MissedInvalidations missed;
+    private final UnappliedChanges unapplied =
+            new UnappliedChanges(change -> invalidate(change.key(), change.stamp(), change.closing()), Ticker.SYSTEM);
     private final AtomicLong uncountedStaleReads = new AtomicLong();
     private volatile @Nullable StandingIndex standing;
 
@@ -91,11 +92,12 @@ public final class RedisRegionalCache implements RegionalCache {
 
         record Usage(Use use) implements Change {}
 
+        /** Sends the local uses that have gathered, and looks at the keeper's progress. */
+        record CatchUp() implements Change {}
+
         /** Completes with whether Redis has taken all earlier invalidations. */
         record Barrier(CompletableFuture<Boolean> passed) implements Change {}
     }
-
-    private record Purge(List<String> globs, Predicate<Key> forbidden) {}
 
     /**
      * @param loops the event loops that read; the caller closes them
@@ -111,7 +113,6 @@ public final class RedisRegionalCache implements RegionalCache {
         this.entries = new Entries(watermarks::of);
         this.watermarks = watermarks;
         this.clock = clock;
-        this.timer = timer;
         this.redis = new RegionalRedis(cache, loops);
         this.metrics = new RegionalCacheMetrics(registry);
         this.availability = new Availability(redis, timer);
@@ -121,7 +122,7 @@ public final class RedisRegionalCache implements RegionalCache {
                 .toList();
         this.missed = new MissedInvalidations(clock);
         this.changes = new Lane<>("regional-change", 1, MAX_CHANGES, CHANGES_PER_BATCH, this::changeAll);
-        this.purges = new Lane<>("regional-purge", 1, MAX_PURGES, 1, all -> all.forEach(this::purge));
+        this.purges = new RegionalPurges(this::call, metrics, timer);
         reads.forEach(own -> own.loop().execute(() -> {
             readsOfThisThread.set(own);
             RedisConnection unused = own.connection(); // ahead of the first read
@@ -130,12 +131,21 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void read(Key key, Consumer<Found> then) {
+        read(key, RegionalReads.OnMiss.LEAVE_MARKER, then);
+    }
+
+    @Override
+    public void readWithoutMarker(Key key, Consumer<Found> then) {
+        read(key, RegionalReads.OnMiss.LEAVE_NOTHING, then);
+    }
+
+    private void read(Key key, RegionalReads.OnMiss onMiss, Consumer<Found> then) {
         RegionalReads own = readsOfThisThread.getIfExists();
         if (own != null) {
-            own.read(key, then);
+            own.read(key, onMiss, then);
         } else {
             RegionalReads other = reads.get(Math.floorMod(key.hashCode(), reads.size()));
-            other.loop().execute(() -> other.read(key, then));
+            other.loop().execute(() -> other.read(key, onMiss, then));
         }
     }
 
@@ -152,9 +162,29 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void used(Use use) {
-        if (standing != null && ((use.isFar() && use.isRead()) || minorUses.take(1, clock.millis()) == 1)) {
+        StandingIndex index = standing;
+        if (index == null) {
+            return;
+        }
+        if (!use.isFar()) {
+            index.localUses().add(use.key());
+        } else if (use.isRead() || minorUses.take(1, clock.millis()) == 1) {
             boolean unused = change(new Change.Usage(use));
         }
+    }
+
+    /** The keeper may have passed the move before the note of a recent use has reached Redis. */
+    @Override
+    public void leaving(Key key) {
+        StandingIndex index = standing;
+        if (index != null && index.localUses().remove(key)) {
+            used(new Use(key, true, false));
+        }
+    }
+
+    @Override
+    public void ensureApplied(Logged change) {
+        unapplied.add(change);
     }
 
     @Override
@@ -191,6 +221,7 @@ public final class RedisRegionalCache implements RegionalCache {
     public CompletableFuture<Optional<ItemCopy>> recall(Key key) {
         StandingIndex index = standing;
         RegionalReads any = reads.get(Math.floorMod(key.hashCode(), reads.size()));
+        unapplied.applyThoseOf(key);
         return barrier()
                 .thenCompose(passed -> passed && index != null
                         ? any.recall(key, index.recalling(key))
@@ -203,7 +234,7 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-    public CompletableFuture<?> flush() {
+    public CompletableFuture<Boolean> flush() {
         return barrier().completeOnTimeout(false, FLUSH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -215,8 +246,10 @@ public final class RedisRegionalCache implements RegionalCache {
     /** Each batch sends what is left over, so an idle process needs one. */
     @Override
     public void catchUp() {
-        if (!missed.isEmpty() || uncountedStaleReads.get() > 0) {
-            var unused = barrier();
+        StandingIndex index = standing;
+        boolean hasUses = index != null && index.localUses().hasUnsent();
+        if (hasUses || !unapplied.isEmpty() || !missed.isEmpty() || uncountedStaleReads.get() > 0) {
+            boolean unused = change(new Change.CatchUp());
         }
     }
 
@@ -260,6 +293,9 @@ public final class RedisRegionalCache implements RegionalCache {
         }
         boolean isComplete = missed.repeat(this::invalidateAll, this::recordLoss);
         reportStaleReads();
+        if (all.contains(new Change.CatchUp())) {
+            catchUpWithIndex();
+        }
         only(Change.Barrier.class, all).forEach(barrier -> barrier.passed().complete(isComplete));
         List<Change.Filling> fillings = only(Change.Filling.class, all);
         fillings.forEach(one -> waitingBytes.addAndGet(-one.copy().size()));
@@ -271,7 +307,37 @@ public final class RedisRegionalCache implements RegionalCache {
         return all.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    private void catchUpWithIndex() {
+        StandingIndex index = standing;
+        if (index == null) {
+            return;
+        }
+        try {
+            if (!unapplied.isEmpty()) {
+                unapplied.settle(index.progress());
+            }
+            index.noteLocalUses();
+        } catch (IOException e) {
+            unapplied.applyAll();
+            metrics.dropped.increment();
+            LOG.debug("the index of standing copies cannot be used: {}", e.getMessage());
+        }
+    }
+
     private boolean invalidateAll(List<Change.Invalidation> all) {
+        Map<Boolean, List<Change.Invalidation>> byDiscard =
+                all.stream().collect(Collectors.groupingBy(one -> one.stamp().equals(ANY_STATE)));
+        return byDiscard.entrySet().stream()
+                .allMatch(kind -> kind.getKey() ? deleteAll(kind.getValue()) : dropOlder(kind.getValue()));
+    }
+
+    private boolean deleteAll(List<Change.Invalidation> all) {
+        List<byte[]> delete = new ArrayList<>(RedisConnection.words("DEL"));
+        all.forEach(one -> delete.add(RegionalRedis.name(one.key())));
+        return !call(delete).isEmpty();
+    }
+
+    private boolean dropOlder(List<Change.Invalidation> all) {
         List<byte[]> keys = new ArrayList<>();
         List<byte[]> stamps = new ArrayList<>(List.of(MARKER_MILLIS));
         for (Change.Invalidation one : all) {
@@ -384,62 +450,10 @@ public final class RedisRegionalCache implements RegionalCache {
 
     @Override
     public void purge(List<String> globs, Predicate<Key> forbidden) {
-        if (!purges.offer(new Purge(globs, forbidden))) {
-            metrics.dropped.increment();
-        }
+        purges.purge(globs, forbidden);
     }
 
-    /** What cannot be purged now is purged when Redis answers again; if this process stops before, by the next start. */
-    private void purge(Purge purge) {
-        boolean done = true;
-        for (String glob : purge.globs()) {
-            done &= purge(glob, purge.forbidden());
-        }
-        if (!done) {
-            try {
-                var unused = timer.schedule(
-                        () -> purge(purge.globs(), purge.forbidden()), PURGE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException e) {
-                metrics.dropped.increment();
-            }
-        }
-    }
-
-    /** Returns whether all forbidden copies are gone. */
-    private boolean purge(String glob, Predicate<Key> forbidden) {
-        String pattern = RegionalRedis.PREFIX + glob;
-        String cursor = "0";
-        do {
-            List<byte[]> page = call(RedisConnection.words("SCAN", cursor, "MATCH", pattern, "COUNT", KEYS_PER_PAGE));
-            if (page.isEmpty()) {
-                return false;
-            }
-            List<byte[]> unlink = new ArrayList<>(RedisConnection.words("UNLINK"));
-            page.stream()
-                    .skip(1)
-                    .filter(name -> isForbidden(RegionalRedis.key(name), forbidden))
-                    .forEach(unlink::add);
-            if (unlink.size() > 1) {
-                if (call(unlink).isEmpty()) {
-                    return false;
-                }
-                metrics.purged.increment(unlink.size() - 1);
-            }
-            cursor = text(page.get(0));
-        } while (!cursor.equals("0"));
-        return true;
-    }
-
-    /** A name that is no item's holds no copy, and must not end the purge. */
-    private static boolean isForbidden(Key key, Predicate<Key> forbidden) {
-        try {
-            return forbidden.test(key);
-        } catch (IllegalArgumentException noItem) {
-            return false;
-        }
-    }
-
-    /** Returns whether Redis answers. */
+    @Override
     public boolean isUp() {
         return availability.isUp();
     }
@@ -447,6 +461,8 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void close() {
         // The next sidecar must not find copies whose changes have arrived here.
+        unapplied.applyAll();
+        catchUp();
         var unused = flush().join();
         reads.forEach(own -> own.loop().execute(own::close));
         changes.close();

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What one event loop reads from the region's Redis, over a connection of its own. All keys of one turn of the loop go out together, in
- * MGETs of at most {@value #KEYS_PER_MGET}. Where nothing is found, a marker is left whose token the fill must name. Belongs to its
+ * MGETs of at most {@value #KEYS_PER_MGET}. Where nothing is found, a marker can be left whose token the fill must name. Belongs to its
  * event loop.
  */
 final class RegionalReads {
@@ -47,13 +47,21 @@ final class RegionalReads {
     private @Nullable RedisConnection broken;
     private int pending;
 
+    /** What a read does if it finds nothing. */
+    enum OnMiss {
+        LEAVE_MARKER,
+        LEAVE_NOTHING
+    }
+
     /** One key on its way, and the callers that have asked for it since. */
     private static final class Read {
         private final Key key;
         private Consumer<Found> then;
         private @Nullable Read joined;
+        private OnMiss onMiss;
 
-        Read(Key key, Consumer<Found> then) {
+        Read(Key key, OnMiss onMiss, Consumer<Found> then) {
+            this.onMiss = onMiss;
             this.key = key;
             this.then = then;
         }
@@ -77,13 +85,16 @@ final class RegionalReads {
     }
 
     /** @param then called once, by this event loop; finds nothing and has no token if Redis is not available */
-    void read(Key key, Consumer<Found> then) {
-        Read read = new Read(key, then);
+    void read(Key key, OnMiss onMiss, Consumer<Found> then) {
+        Read read = new Read(key, onMiss, then);
         int place = place(key);
         Read running = recent[place];
         if (running != null && running.key.equals(key)) {
             read.joined = running.joined;
             running.joined = read;
+            if (onMiss == OnMiss.LEAVE_MARKER) {
+                running.onMiss = onMiss;
+            }
         } else if (!availability.isUp() || pending >= MAX_PENDING) {
             metrics.skipped.increment();
             then.accept(Found.NOTHING);
@@ -160,7 +171,7 @@ final class RegionalReads {
             Read read = reads[next++];
             Found found = length < 0 ? Found.NOTHING : entries.decode(read.key, in, from, length);
             hits += found.copy() == null ? 0 : 1;
-            if (found.isKnown()) {
+            if (found.isKnown() || read.onMiss == OnMiss.LEAVE_NOTHING) {
                 finish(read, found);
             } else {
                 missing.add(read);

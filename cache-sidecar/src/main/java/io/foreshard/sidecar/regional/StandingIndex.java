@@ -37,6 +37,8 @@ public final class StandingIndex {
     private final StandingRule rule;
     private final Predicate<ItemId> wanted;
     private final InstantSource clock;
+    private final LocalUses localUses;
+    private volatile boolean hasDue;
 
     /** An entry of a change log; {@code isFar} says whether it comes from a partition in another region. */
     public record Change(Key key, Stamp stamp, boolean closing, boolean isFar) {}
@@ -75,6 +77,7 @@ public final class StandingIndex {
         this.rule = rule;
         this.wanted = wanted;
         this.clock = clock;
+        this.localUses = new LocalUses(rule.lifetime());
     }
 
     public StandingRule rule() {
@@ -85,9 +88,31 @@ public final class StandingIndex {
         return wanted.test(key.item());
     }
 
+    LocalUses localUses() {
+        return localUses;
+    }
+
+    /** Notes the local uses that have gathered, with the same few commands for any number. After a failure, their next uses are noted again. */
+    void noteLocalUses() throws IOException {
+        List<Key> keys = localUses.takeUnsent().stream().filter(this::wants).toList();
+        try {
+            if (!keys.isEmpty()) {
+                var unused = redis.call(command("note", keys, List.of()));
+            }
+        } catch (IOException e) {
+            keys.forEach(localUses::remove);
+            throw e;
+        }
+    }
+
+    /** Returns whether an item was due, or about to be, at the latest {@link #follow} or {@link #take}. */
+    public boolean hasDue() {
+        return hasDue;
+    }
+
     void use(List<RegionalCache.Use> uses) throws IOException {
         List<Key> keys = uses.stream().map(RegionalCache.Use::key).toList();
-        Stream<String> flags = uses.stream().flatMap(use -> Stream.of(flag(use.isFar()), flag(use.isRead())));
+        Stream<String> flags = uses.stream().map(use -> flag(use.isRead()));
         var unused = redis.call(command("use", keys, flags.toList()));
     }
 
@@ -141,13 +166,16 @@ public final class StandingIndex {
         progress.set(TURN, UUID.randomUUID().toString());
         progress.takeUnsaved().forEach((field, value) -> arguments.addAll(List.of(field, value)));
         List<Key> keys = changes.stream().map(Change::key).toList();
-        return number(redis.call(command("follow", keys, arguments)).get(0)) == 1;
+        List<byte[]> reply = redis.call(command("follow", keys, arguments));
+        hasDue = number(reply.get(1)) > 0;
+        return number(reply.get(0)) == 1;
     }
 
     /** Takes items that are due, the longest waiting first, and trims the index. */
     public Page take(int limit) throws IOException {
         List<byte[]> reply = redis.call(command("take", List.of(), List.of(limit, clock.millis() + AGAIN_MILLIS)));
-        List<Due> due = Lists.partition(reply.subList(2, reply.size()), 4).stream()
+        hasDue = number(reply.get(2)) > 0;
+        List<Due> due = Lists.partition(reply.subList(3, reply.size()), 4).stream()
                 .map(one -> new Due(
                         RegionalRedis.key(one.get(0)),
                         number(one.get(1)),

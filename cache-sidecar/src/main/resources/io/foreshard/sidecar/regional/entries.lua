@@ -33,3 +33,8 @@ end
 local function set_times(key, as_of, kept_until)
   redis.call('SETRANGE', key, 50, string.format('%016x', as_of) .. struct.pack('>i8', kept_until))
 end
+
+-- A demoted server misses invalidations, and shows its role only by refusing a write. The key is CachedCopies.NEVER.
+local function require_primary()
+  redis.call('DEL', 'fsc:#never')
+end

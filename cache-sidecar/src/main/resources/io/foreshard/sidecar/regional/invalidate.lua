@@ -2,4 +2,5 @@
 for i, key in ipairs(KEYS) do
   invalidate(key, ARGV[2 * i], ARGV[2 * i + 1] == '1', ARGV[1])
 end
+require_primary()
 return 1

@@ -7,6 +7,7 @@ local now, lifetime, budget = tonumber(ARGV[2]), tonumber(ARGV[3]), tonumber(ARG
 local TOTAL = 'bytes'
 local ENTRY_BYTES, NAMES_PER_ENTRY = 350, 4
 local MAX_REMOVALS = 1000
+local SOON_MILLIS = 1000
 
 local consumed = 4
 local function argument()
@@ -14,30 +15,48 @@ local function argument()
   return ARGV[consumed]
 end
 
+-- Returns the entry of each item, or false for one that has none.
+local function infos_of(keys)
+  local infos = redis.call('HMGET', INFO, unpack(keys))
+  for i, text in ipairs(infos) do
+    local bytes, refreshes, not_before = string.match(text or '', '(%d+) (%d+) (%d+)')
+    infos[i] = bytes ~= nil and {bytes = tonumber(bytes), refreshes = tonumber(refreshes), not_before = tonumber(not_before)}
+  end
+  return infos
+end
+
 local function info_of(key)
-  local bytes, refreshes, not_before = string.match(redis.call('HGET', INFO, key) or '', '(%d+) (%d+) (%d+)')
-  return bytes and {bytes = tonumber(bytes), refreshes = tonumber(refreshes), not_before = tonumber(not_before)}
+  return infos_of({key})[1]
+end
+
+local function entry_bytes(key)
+  return ENTRY_BYTES + NAMES_PER_ENTRY * #key
 end
 
 local function last_use(key)
   return tonumber(redis.call('ZSCORE', FAR, key) or redis.call('ZSCORE', NEAR, key))
 end
 
+-- Removes entries of the index.
+local function remove(keys)
+  local bytes = 0
+  for _, info in ipairs(infos_of(keys)) do bytes = bytes + (info and info.bytes or 0) end
+  for _, set in ipairs({FAR, NEAR, DUE}) do redis.call('ZREM', set, unpack(keys)) end
+  redis.call('HDEL', INFO, unpack(keys))
+  if bytes > 0 then redis.call('HINCRBY', INFO, TOTAL, -bytes) end
+end
+
 -- Removes an item from the index. Its copy stays for as long as any other would.
 local function forget(key)
-  local info, head = info_of(key), head_of(key)
+  local head = head_of(key)
   if head then redis.call('PEXPIRE', key, math.min(head.kept_until - now, 1e12)) end
-  for _, set in ipairs({FAR, NEAR, DUE}) do redis.call('ZREM', set, key) end
-  if info then
-    redis.call('HDEL', INFO, key)
-    redis.call('HINCRBY', INFO, TOTAL, -info.bytes)
-  end
+  remove({key})
 end
 
 -- Writes an item's entry, and lets the copy of a distant item live as long as that. Returns whether there is a copy.
 local function keep(key, info, used_at, is_far)
   local head = head_of(key)
-  local bytes = ENTRY_BYTES + NAMES_PER_ENTRY * #key
+  local bytes = entry_bytes(key)
   if head then
     local ends = head.kept_until
     if is_far then
@@ -67,17 +86,26 @@ local function total_bytes()
   return tonumber(redis.call('HGET', INFO, TOTAL)) or 0
 end
 
+-- Items that live in this region have no standing copy, so they are removed together. Returns whether more of them have to go.
+local function trim_near()
+  local excess, keys = total_bytes() - budget, {}
+  local count = math.max(redis.call('ZCOUNT', NEAR, '-inf', now - lifetime), math.ceil(excess / ENTRY_BYTES))
+  if count > 0 then keys = redis.call('ZRANGE', NEAR, 0, math.min(count, MAX_REMOVALS) - 1) end
+  if #keys > 0 then remove(keys) end
+  return #keys == MAX_REMOVALS
+end
+
+local function trim_far()
+  for _ = 1, MAX_REMOVALS do
+    local oldest = redis.call('ZRANGE', FAR, 0, 0, 'WITHSCORES')
+    if not oldest[1] or (tonumber(oldest[2]) + lifetime > now and total_bytes() <= budget) then break end
+    forget(oldest[1])
+  end
+end
+
 -- Forgets what has not been used for a lifetime, and the least recently used items beyond the budget. Those that live in this region go first.
 local function trim()
-  for _, set in ipairs({NEAR, FAR}) do
-    local removals = 0
-    while removals < MAX_REMOVALS do
-      local oldest = redis.call('ZRANGE', set, 0, 0, 'WITHSCORES')
-      if not oldest[1] or (tonumber(oldest[2]) + lifetime > now and total_bytes() <= budget) then break end
-      forget(oldest[1])
-      removals = removals + 1
-    end
-  end
+  if not trim_near() then trim_far() end
   -- The index ends by itself if no sidecar maintains it any more.
   for i = 1, 5 do redis.call('PEXPIRE', KEYS[i], lifetime) end
 end
@@ -92,14 +120,39 @@ local function current_at(head, log, stream, streams)
   return head.as_of
 end
 
+local function count_due()
+  return redis.call('ZCOUNT', DUE, '-inf', now + SOON_MILLIS)
+end
+
 local operations = {}
+
+-- Notes uses of items that live in this region.
+function operations.note()
+  local scores, fields, added = {}, {}, 0
+  for i, info in ipairs(infos_of(items)) do
+    local key, bytes = items[i], entry_bytes(items[i])
+    if info and info.bytes > bytes then
+      forget(key) -- it had a standing copy before it came here
+      info = false
+    end
+    added = added + (info and 0 or bytes)
+    scores[2 * i - 1], scores[2 * i] = now, key
+    fields[2 * i - 1], fields[2 * i] = key, bytes .. ' 0 0'
+  end
+  redis.call('ZADD', NEAR, unpack(scores))
+  redis.call('ZREM', FAR, unpack(items))
+  redis.call('HSET', INFO, unpack(fields))
+  local total = redis.call('HINCRBY', INFO, TOTAL, added)
+  if total > budget or total == added then trim() end
+  return 1
+end
 
 function operations.use()
   for _, key in ipairs(items) do
-    local is_far, is_read = argument() == '1', argument() == '1'
+    local is_read = argument() == '1'
     local info = info_of(key) or {bytes = 0, refreshes = 0, not_before = 0}
     if is_read then info.refreshes = 0 end
-    if not keep(key, info, now, is_far) and is_far then make_due(key, info) end
+    if not keep(key, info, now, true) then make_due(key, info) end
   end
   trim()
   return 1
@@ -124,6 +177,7 @@ end
 -- The number of streams is the keeper's, because a sidecar that has started without Kafka cannot know it.
 function operations.recall()
   local head, customer_hash = head_of(items[1]), tonumber(argument())
+  require_primary()
   if not head then return '' end
   local copy = redis.call('GET', items[1])
   local home = struct.unpack('>i2c0', copy, 84)
@@ -140,24 +194,42 @@ function operations.miss()
   return redis.call('PEXPIRE', PROGRESS, lifetime)
 end
 
-function operations.follow()
-  local turn, marker_millis = argument(), argument()
-  if (redis.call('HGET', PROGRESS, 'turn') or '') ~= turn then return 0 end
+-- Returns the next changes among the arguments: those of local items, and those that may need a fetch.
+local function logged_changes()
+  local near, far = {keys = {}}, {keys = {}}
   for _, key in ipairs(items) do
     local stamp, closing, is_far = argument(), argument() == '1', argument() == '1'
-    invalidate(key, stamp, closing, marker_millis)
-    local info = (is_far or closing) and info_of(key)
-    if info and not head_of(key) then make_due(key, info) end
+    local group = (is_far or closing) and far or near
+    table.insert(group, {key = key, stamp = stamp, closing = closing})
+    table.insert(group.keys, key)
+  end
+  return near, far
+end
+
+-- Most items have no copy here, which one command shows for all of them.
+local function invalidate_all(changes, marker_millis)
+  if #changes > 1 and redis.call('EXISTS', unpack(changes.keys)) == 0 then return end
+  for _, change in ipairs(changes) do invalidate(change.key, change.stamp, change.closing, marker_millis) end
+end
+
+function operations.follow()
+  local turn, marker_millis = argument(), argument()
+  if (redis.call('HGET', PROGRESS, 'turn') or '') ~= turn then return {0, 0} end
+  local near, far = logged_changes()
+  invalidate_all(near, marker_millis)
+  invalidate_all(far, marker_millis)
+  for i, info in ipairs(#far > 0 and infos_of(far.keys) or {}) do
+    if info and not head_of(far.keys[i]) then make_due(far.keys[i], info) end
   end
   -- The progress comes last and in one command, because Redis keeps the writes of a script that fails.
   redis.call('HSET', PROGRESS, unpack(ARGV, consumed + 1))
-  return 1
+  return {1, count_due()}
 end
 
 function operations.take()
   local limit, again_at = argument(), argument()
   trim()
-  local reply = {total_bytes(), redis.call('ZCARD', FAR)}
+  local reply = {total_bytes(), redis.call('ZCARD', FAR), count_due()}
   for _, key in ipairs(redis.call('ZRANGEBYSCORE', DUE, '-inf', now, 'LIMIT', 0, limit)) do
     local info = info_of(key)
     if info then
@@ -191,8 +263,9 @@ function operations.settle()
   return 1
 end
 
--- A Redis with a memory limit may have evicted a part of the index.
-if redis.call('ZCARD', FAR) + redis.call('ZCARD', NEAR) ~= math.max(0, redis.call('HLEN', INFO) - 1) then
+-- A Redis with a memory limit may have evicted a part of the index. The frequent operations do no harm then, and leave the check to the others.
+local is_frequent = ARGV[1] == 'follow' or ARGV[1] == 'note' or ARGV[1] == 'recall'
+if not is_frequent and redis.call('ZCARD', FAR) + redis.call('ZCARD', NEAR) ~= math.max(0, redis.call('HLEN', INFO) - 1) then
   redis.call('UNLINK', FAR, NEAR, DUE, INFO)
 end
 return operations[ARGV[1]]()

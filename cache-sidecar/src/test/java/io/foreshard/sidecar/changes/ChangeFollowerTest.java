@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.SidecarSettings;
+import io.foreshard.configuration.document.SettingRecords;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Floors;
 import io.foreshard.core.access.Watermark;
@@ -39,7 +41,7 @@ class ChangeFollowerTest {
             "item-changes",
             new ChangeFollower.Targets(
                     watermarks, new LocalCache(0, new Floors(4, 0), key -> true), RegionalCache.NONE, key -> {}),
-            SKEW,
+            SettingRecords.defaults(SidecarSettings.class),
             SchemaSource.NONE,
             InstantSource.fixed(Instant.ofEpochMilli(NOW)));
 

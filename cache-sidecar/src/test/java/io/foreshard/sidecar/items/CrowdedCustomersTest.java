@@ -33,6 +33,7 @@ class CrowdedCustomersTest {
                 new Mutation.Reply.Done(),
                 new Home(new PartitionId("eu-1"), 1),
                 version,
-                ItemCopy.NEVER);
+                ItemCopy.NEVER,
+                false);
     }
 }

@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,9 +20,12 @@ import io.foreshard.core.access.Staleness;
 import io.foreshard.core.access.Stamp;
 import io.foreshard.core.access.Watermark;
 import io.foreshard.core.store.Bytes;
+import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.Mutation;
+import io.foreshard.core.store.Mutation.Expiry;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreException;
+import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.simulation.ModelPartitionStore;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
@@ -30,6 +34,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -243,7 +248,7 @@ class ReadPathTest {
         }
 
         @Override
-        public CompletableFuture<?> flush() {
+        public CompletableFuture<Boolean> flush() {
             flushBegun.complete(true);
             return flushEnded;
         }
@@ -263,7 +268,7 @@ class ReadPathTest {
             throw new StoreException(StoreException.Code.OUTCOME_UNKNOWN, "no answer", null);
         });
         try (Homes silent = new Homes(Map.of(HOME, store), map, unanswered, watermarks, timer, clock)) {
-            WritePath writes = new WritePath(local, regional, StaleBounds.NONE, silent, clock);
+            WritePath writes = new WritePath(new ReadPath.Caches(local, regional), silent, clock);
             var change = new WritePath.Change(KEY, new Mutation.Append(Bytes.utf8("x")));
             assertThrows(
                     CompletionException.class,
@@ -277,7 +282,7 @@ class ReadPathTest {
     void only_a_write_under_stale_if_error_waits_until_the_region_has_dropped_its_copy() throws Exception {
         assertEquals(Tier.REMOTE_HOME, read());
         StaleBounds bounds = StaleBounds.of(List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
-        WritePath writes = new WritePath(local, regional, bounds, homes, clock);
+        WritePath writes = new WritePath(new ReadPath.Caches(local, regional, bounds), homes, clock);
         var covered = new WritePath.Change(KEY, new Mutation.Add(1));
         var other = new WritePath.Change(Key.of(new ItemId("german", "y")), new Mutation.Add(1));
         List<CompletableFuture<Written>> replies = writes.write(List.of(covered, other), writes.newSequence());
@@ -288,5 +293,70 @@ class ReadPathTest {
         assertFalse(replies.get(0).isDone());
         regional.flushEnded.complete(true);
         assertEquals(1, replies.get(0).get(60, TimeUnit.SECONDS).version());
+    }
+
+    private Homes localHomes(StoreWrites writes) {
+        var settings = new Homes.Settings(Set.of(HOME), routing, 1, 1, 100, writes);
+        return new Homes(Map.of(HOME, store), map, settings, watermarks, timer, clock);
+    }
+
+    private void set(Homes at, String value, Mutation.Condition condition) {
+        WritePath writes = new WritePath(new ReadPath.Caches(local, regional), at, clock);
+        var put = new Mutation.Put(new ItemValue.StringValue(Bytes.utf8(value)), new Expiry.Never(), condition, false);
+        writes.write(List.of(new WritePath.Change(KEY, put)), writes.newSequence())
+                .get(0)
+                .join();
+    }
+
+    @Test
+    void a_set_at_a_local_home_replaces_the_copy_in_memory_and_leaves_none_in_the_region() {
+        try (Homes here = localHomes(StoreWrites::direct)) {
+            ReadPath reads = reads(here, Duration.ofSeconds(5));
+            set(here, "unread", Mutation.Condition.ALWAYS);
+            assertEquals(
+                    Tier.LOCAL_HOME,
+                    reads.read(List.of(KEY), false).get(0).join().tier());
+            set(here, "new", Mutation.Condition.ALWAYS);
+            set(here, "refused", Mutation.Condition.IF_ABSENT);
+
+            Served served = reads.read(List.of(KEY), false).get(0).join();
+            assertEquals(Tier.LOCAL_CACHE, served.tier());
+            assertEquals(Bytes.utf8("new"), served.copy().stringAt(clock.millis()));
+            assertEquals(List.of(), List.copyOf(regional.filled));
+        }
+    }
+
+    @Test
+    void a_repeated_set_leaves_no_copy() throws Exception {
+        assertEquals(Tier.REMOTE_HOME, read());
+        try (Homes twice = localHomes((to, writes) -> {
+            var unused = to.apply(writes);
+            return to.apply(writes);
+        })) {
+            set(twice, "new", Mutation.Condition.ALWAYS);
+        }
+        assertNull(local.get(KEY));
+    }
+
+    @Test
+    void under_stale_if_error_neither_a_write_nor_a_read_succeeds_unless_the_region_has_dropped_its_copy() {
+        StaleBounds bounds = StaleBounds.of(List.of(new KeyRuleEntry.ForKeys("*:x", Duration.ofHours(1))));
+        var guard = new StaleCopyGuard(new ReadPath.Caches(local, regional, bounds), homes);
+        regional.flushEnded.complete(false);
+
+        assertEquals(Routing.Reason.UNKNOWN, reasonOf(guard.write(KEY, () -> homes.write(KEY, new Mutation.Add(1)))));
+        assertEquals(
+                Routing.Reason.UNREACHABLE,
+                reasonOf(guard.read(KEY, homes.read(List.of(KEY)).get(0))));
+        assertEquals(
+                Optional.empty(),
+                guard.readShadow(Optional.of(regionalCopy(clock.millis()))).join());
+    }
+
+    private static Routing.Reason reasonOf(CompletableFuture<?> failing) {
+        return assertInstanceOf(
+                        HomeException.class,
+                        assertThrows(CompletionException.class, failing::join).getCause())
+                .reason();
     }
 }

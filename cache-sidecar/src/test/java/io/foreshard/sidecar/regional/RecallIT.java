@@ -20,6 +20,7 @@ import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.Configured;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
+import io.foreshard.sidecar.items.RegionalCache;
 import io.foreshard.sidecar.items.RegionalCache.Found;
 import io.foreshard.sidecar.items.Streams;
 import io.foreshard.sidecar.items.Watermarks;
@@ -149,5 +150,23 @@ class RecallIT {
             return index.progress().get("missed").isPresent();
         });
         assertEquals(Optional.empty(), other.recall(changed).join());
+    }
+
+    @Test
+    void a_sidecar_that_has_read_a_change_applies_it_before_it_recalls_the_copy() {
+        Key changed = fill("anna");
+        one.ensureApplied(
+                new RegionalCache.Logged(changed, new Stamp(1, 2), false, new RegionalCache.Position(0, 1, readAt)));
+
+        assertEquals(Optional.empty(), one.recall(changed).join());
+    }
+
+    @Test
+    void an_item_that_leaves_before_its_use_is_noted_becomes_due() {
+        Await.atMost(SOON).until("a due item", () -> {
+            one.used(new RegionalCache.Use(cartOf("anna"), false, true));
+            one.leaving(cartOf("anna"));
+            return one.flush().join() && !index.take(1).due().isEmpty();
+        });
     }
 }

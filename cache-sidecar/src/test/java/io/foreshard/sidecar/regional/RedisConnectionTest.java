@@ -83,8 +83,11 @@ class RedisConnectionTest {
         assertTrue(sent().contains("DEL"));
         assertFalse(connection.isClosed());
 
-        channel.advanceTimeBy(1, TimeUnit.SECONDS);
-        channel.runPendingTasks();
+        for (int second = 1; second <= 4; second++) {
+            assertEquals("", sent());
+            channel.advanceTimeBy(1, TimeUnit.SECONDS);
+            channel.runPendingTasks();
+        }
         assertTrue(sent().contains("DEL"));
         receive("-READONLY You can't write against a read only replica.\r\n");
         assertTrue(connection.isClosed() && connection.hasReachedReplica());
