@@ -116,7 +116,13 @@ final class SlotProfile {
         history.totals(from, totals);
         double[] means = new double[windows];
         for (int i = 0; i < windows; i++) {
-            means[i] = mean(at -> totals[(int) (at - from)], from, lastClosed, lastClosed + 1 + i, level);
+            long window = lastClosed + 1 + i;
+            // A later day is forecast from the same closed windows, unless the clocks are changed before it.
+            if (slots > 0 && i >= slots && clock.putForward(window - slots, window) == 0) {
+                means[i] = means[i - slots];
+            } else {
+                means[i] = mean(at -> totals[(int) (at - from)], from, lastClosed, window, level);
+            }
         }
         return means;
     }

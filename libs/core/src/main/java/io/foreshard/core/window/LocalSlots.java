@@ -8,9 +8,12 @@ import java.util.Arrays;
 
 /**
  * Where windows lie on the wall clock of a region: people come at nine local time, also when the clocks have been changed.
- * Differences that are no whole windows are rounded down, always alike. Immutable and thread-safe.
+ * Differences that are no whole windows are rounded down, always alike. Thread-safe.
  */
 public final class LocalSlots {
+
+    /** This covers the default history and horizon. It is a power of two. */
+    private static final int REMEMBERED_WINDOWS = 2048;
 
     private final ZoneRules rules;
     private final boolean fixed;
@@ -19,12 +22,18 @@ public final class LocalSlots {
     /** Where the clocks are never changed. */
     private final int alwaysAhead;
 
+    /** The forecasts of all items ask for the same windows, and a zone's rules are slow. Entries are immutable, so threads may race for them. */
+    private final WindowOffset[] remembered;
+
+    private record WindowOffset(long window, int ahead) {}
+
     /** @param zone of the region */
     public LocalSlots(ZoneId zone, WindowSize windows) {
         this.rules = zone.getRules();
         this.fixed = rules.isFixedOffset();
         this.windows = windows;
         this.alwaysAhead = ahead(rules.getOffset(Instant.EPOCH));
+        this.remembered = new WindowOffset[fixed ? 0 : REMEMBERED_WINDOWS];
     }
 
     /** Of a region that keeps UTC. */
@@ -43,7 +52,17 @@ public final class LocalSlots {
 
     /** By how many windows local time is ahead of UTC when a window begins. */
     public int ahead(long window) {
-        return fixed ? alwaysAhead : ahead(rules.getOffset(Instant.ofEpochMilli(windows.startOf(window))));
+        return fixed ? alwaysAhead : offsetOf(window).ahead();
+    }
+
+    private WindowOffset offsetOf(long window) {
+        int index = (int) (window & (REMEMBERED_WINDOWS - 1));
+        WindowOffset offset = remembered[index];
+        if (offset == null || offset.window() != window) {
+            offset = new WindowOffset(window, ahead(rules.getOffset(Instant.ofEpochMilli(windows.startOf(window)))));
+            remembered[index] = offset;
+        }
+        return offset;
     }
 
     private int ahead(ZoneOffset offset) {
