@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 final class CostStacks {
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** Within this time, a job that keeps up completes a checkpoint. */
-    static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(13);
+    /** Within this time, a job that keeps up completes a checkpoint and commits its offsets, which may wait for two fetches from a quiet topic. */
+    static final Duration CHECKPOINT_WAIT = Duration.ofSeconds(18);
 
     /** These undo what a stack sets for a fast start. The compiler's time is read from its threads, so they must stay. */
     private static final List<String> NORMAL_COMPILER = List.of(

@@ -27,7 +27,7 @@ record PlainCost(long requests, double postgresMicros, double countingMicros, do
             try (LiveClients clients = new LiveClients(requests, scale, () -> new PlainTables(stack, kafka::log))) {
                 stack.startJobsApart(Map.of(CountingJob.NAME, CountingJob.class.getName()));
                 Thread.sleep(1_000L * plan.warmUpSeconds());
-                kafka.awaitRead(CountingJob.NAME, Topic.ACCESS_LOGS);
+                kafka.awaitRead(CountingJob.NAME, kafka.ends(Topic.ACCESS_LOGS));
                 PlainCost cost = measureWarm(plan, new StackMeter(stack), clients, doubts);
                 checkKeptUp(kafka, doubts);
                 return cost;
@@ -53,7 +53,7 @@ record PlainCost(long requests, double postgresMicros, double countingMicros, do
     private static void checkKeptUp(StackKafka kafka, Consumer<String> doubts) throws Exception {
         kafka.flush();
         Stopwatch watch = new Stopwatch();
-        kafka.awaitRead(CountingJob.NAME, Topic.ACCESS_LOGS);
+        kafka.awaitRead(CountingJob.NAME, kafka.ends(Topic.ACCESS_LOGS));
         if (watch.seconds() > CostStacks.CHECKPOINT_WAIT.toSeconds()) {
             doubts.accept("the counting job had not read all accesses by its next checkpoint");
         }

@@ -119,7 +119,8 @@ final class StackKafka implements AutoCloseable {
     }
 
     /** Returns whether a job has completed a checkpoint at or behind these offsets. */
-    boolean hasRead(String group, Map<TopicPartition, Long> ends) throws ExecutionException, InterruptedException {
+    private boolean hasRead(String group, Map<TopicPartition, Long> ends)
+            throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(group)
                 .partitionsToOffsetAndMetadata()
                 .get();
@@ -128,12 +129,11 @@ final class StackKafka implements AutoCloseable {
                 .allMatch(end -> committed.getOrDefault(end.getKey(), none).offset() >= end.getValue());
     }
 
-    /** Waits until a job has read what these topics hold now. */
-    void awaitRead(String group, Topic... topics) throws ExecutionException, InterruptedException {
-        Map<TopicPartition, Long> ends = ends(topics);
+    /** Waits until a job has read what lies before these offsets. */
+    void awaitRead(String group, Map<TopicPartition, Long> ends) {
         Await.atMost(CostStacks.PATIENCE)
                 .everyMillis(POLL_MILLIS)
-                .until(group + " reads " + List.of(topics), () -> hasRead(group, ends));
+                .until(group + " reads up to " + ends, () -> hasRead(group, ends));
     }
 
     /** Returns the size of all topics on the broker's disk. */

@@ -1,6 +1,7 @@
 package io.foreshard.benchmarks.cost;
 
 import io.foreshard.benchmarks.measure.RunningJobs;
+import io.foreshard.benchmarks.measure.Stopwatch;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.TimeScale;
 import io.foreshard.flink.AccessPatternAnalyzer;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class SystemRun implements AutoCloseable {
     private static final Topic[] PLANNER_INPUT = {Topic.MOBILITY_SCORES, Topic.ACCESS_RUNS};
     private static final String SUPPRESSED = "suppressedWhileCatchingUp";
     private static final int LAG_CHECKS = 6;
+    private static final long SETTLING_MILLIS = 3_000;
 
     /** An analyzer that falls behind counts more accesses together, which makes each look cheaper. */
     private static final int MAX_LAG_SECONDS = 10;
@@ -98,7 +101,7 @@ final class SystemRun implements AutoCloseable {
         awaitCurrent();
         progress.log("warming up");
         Instant warm = Instant.now().plusSeconds(plan.warmUpSeconds());
-        kafka.awaitRead(PLANNER_GROUP, PLANNER_INPUT);
+        kafka.awaitRead(PLANNER_GROUP, kafka.ends(PLANNER_INPUT));
         sleepUntil(warm);
     }
 
@@ -176,22 +179,29 @@ final class SystemRun implements AutoCloseable {
     private Map<String, SystemCost.Use> usesWithIdleTime(Day day) throws Exception {
         progress.log("measuring the idle stack");
         Map<TopicPartition, Long> plannerInput = kafka.ends(PLANNER_INPUT);
+        Stopwatch sinceInput = new Stopwatch();
         Map<String, Double> memory = meter.memoryMegabytes();
         Duration idleTime = stack.configuration().analyzer().checkpointInterval();
-        Thread.sleep(CostStacks.CHECKPOINT_WAIT.minus(idleTime).toMillis());
+        Thread.sleep(SETTLING_MILLIS);
         StackMeter.Cpu before = meter.cpu();
         Thread.sleep(idleTime.toMillis());
         StackMeter.Cpu idle = meter.cpu().since(before);
-        if (!kafka.hasRead(PLANNER_GROUP, plannerInput)) {
+        kafka.awaitRead(PLANNER_GROUP, plannerInput);
+        if (sinceInput.seconds() > CostStacks.CHECKPOINT_WAIT.toSeconds()) {
             doubts.accept("the planner had not read the day's scores and runs by its next checkpoint");
         }
+        return uses(day, memory, part -> idle.withoutCompiler(part) * 1e3 / idleTime.toSeconds());
+    }
+
+    private static Map<String, SystemCost.Use> uses(
+            Day day, Map<String, Double> memory, ToDoubleFunction<String> idleMillisPerSecond) {
         Map<String, SystemCost.Use> uses = new TreeMap<>();
         memory.forEach((part, megabytes) -> uses.put(
                 part,
                 new SystemCost.Use(
                         day.cpu().withoutCompiler(part) * 1e6 / day.requests(),
                         day.cpu().withCompiler(part) * 1e6 / day.requests(),
-                        idle.withoutCompiler(part) * 1e3 / idleTime.toSeconds(),
+                        idleMillisPerSecond.applyAsDouble(part),
                         megabytes)));
         return uses;
     }
