@@ -25,6 +25,12 @@ final class ExpirySweep {
     /** A small partition is not searched again and again. */
     private static final Duration PAUSE_BETWEEN_PASSES = Duration.ofSeconds(10);
 
+    /** Where a few values keep expiring, or clients keep writing, a pass is always due. The limit bounds how long expired values pile up. */
+    private static final Backoff AFTER_MEAGRE_PASSES = Backoff.doubling(PAUSE_BETWEEN_PASSES, Duration.ofMinutes(5));
+
+    /** A pass that reads more records than this for each value that it erases is meagre. */
+    private static final int MAX_RECORDS_PER_ERASURE = 20;
+
     /** The mark of a store may miss a change. */
     private static final Duration MAX_REST = Duration.ofHours(1);
 
@@ -38,6 +44,9 @@ final class ExpirySweep {
     private long resumeAtNanos;
     private long dueAtNanos;
     private boolean isInPass;
+    private long readInPass;
+    private long erasedInPass;
+    private long meagrePasses;
     private @Nullable String markOfPass;
 
     /** @param recordsPerSecond 0 turns it off */
@@ -74,12 +83,23 @@ final class ExpirySweep {
             CurrentTask.reportIdle();
             return;
         }
-        if (isInPass || beginPassIfDue(ticker.nanos())) {
-            sweepPage(ticker.nanos());
-        }
-        if (!isInPass) {
+        if (!isInPass && !beginPassIfDue(ticker.nanos())) {
             resumeAtNanos = ticker.nanos() + PAUSE_BETWEEN_PASSES.toNanos();
+            return;
         }
+        sweepPage(ticker.nanos());
+        if (!isInPass) {
+            endPass(ticker.nanos());
+        }
+    }
+
+    private void endPass(long nowNanos) {
+        boolean isMeagre = readInPass > erasedInPass * MAX_RECORDS_PER_ERASURE;
+        meagrePasses = isMeagre ? meagrePasses + 1 : 0;
+        Duration pause = isMeagre ? AFTER_MEAGRE_PASSES.after(meagrePasses) : PAUSE_BETWEEN_PASSES;
+        resumeAtNanos = nowNanos + pause.toNanos();
+        readInPass = 0;
+        erasedInPass = 0;
     }
 
     /** The mark is read before the pass, so that a write behind the cursor causes another one. */
@@ -98,6 +118,9 @@ final class ExpirySweep {
         erased.increment(sweep.erased());
         cursor = sweep.next();
         isInPass = !cursor.equals(PartitionStore.ItemPage.END);
+        erasedInPass += sweep.erased();
+        // The last page is not full. Leaving it out keeps the erasure prompt in a store of one page.
+        readInPass += isInPass ? recordsPerCall() : 0;
         sweep.untilNextExpiry()
                 .filter(wait -> wait.compareTo(Duration.ofNanos(dueAtNanos - nowNanos)) < 0)
                 .ifPresent(wait -> dueAtNanos = nowNanos + wait.toNanos());

@@ -78,10 +78,11 @@ class ExpirySweepIT {
 
     private static void restsUntilAChangeOrAnExpiry(PartitionStore store) {
         SteppedSweep sweep = new SteppedSweep(store);
-        Duration round = Duration.ofSeconds(10);
+        Duration round = Duration.ofSeconds(30);
+        Duration longestPause = Duration.ofMinutes(5);
         // These rounds stay below the hour after which a pass is due in any case.
         Await await = Await.atMost(Duration.ofMinutes(1)).everyMillis(1_000);
-        await.until("the sweep rests", () -> !sweep.passesAfter(round));
+        await.until("the sweep rests", () -> !sweep.passesAfter(longestPause));
 
         DefaultRule rule = store.heldRule().orElseThrow();
         ItemId item = Stream.iterate(0, i -> i + 1)
@@ -95,7 +96,7 @@ class ExpirySweepIT {
                 store.apply(item, rule.epoch(), new OperationId(2, 1), put(life.toMillis())));
 
         await.until("the write causes a pass", () -> sweep.passesAfter(round));
-        await.until("the sweep rests again", () -> !sweep.passesAfter(round));
+        await.until("the sweep rests again", () -> !sweep.passesAfter(longestPause));
         assertTrue(sweep.passesAfter(life), "the value is due");
     }
 

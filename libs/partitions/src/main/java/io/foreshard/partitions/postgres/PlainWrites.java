@@ -35,7 +35,10 @@ final class PlainWrites {
     /** The sum of two numbers of 18 digits cannot overflow. */
     private static final long MAX_AMOUNT = 999_999_999_999_999_999L;
 
-    /** A store lacks the functions until its owner has updated it. Each attempt costs a round trip and a line in the server's log. */
+    /**
+     * A store lacks the functions until its owner has updated it, and a database may withhold new functions from the services' role. Each attempt costs a round
+     * trip and a line in the server's log.
+     */
     static final Duration PAUSE_WITHOUT_FUNCTIONS = Duration.ofMinutes(5);
 
     private final PostgresWrites rowByRow;
@@ -76,7 +79,8 @@ final class PlainWrites {
     }
 
     private void pauseOrThrow(SQLException failure) throws SQLException {
-        if (!UNDEFINED_FUNCTION.equals(failure.getSQLState())) {
+        String state = failure.getSQLState();
+        if (!UNDEFINED_FUNCTION.equals(state) && !PostgresFailures.NO_PRIVILEGE.equals(state)) {
             throw failure;
         }
         usableFromNanos = ticker.nanos() + PAUSE_WITHOUT_FUNCTIONS.toNanos();

@@ -152,7 +152,6 @@ public final class PostgresPool implements AutoCloseable {
      * @return false if nothing was sent, because the pool is busy or had no connection free in time
      */
     boolean ping(Duration patience, Work<?> ping) throws SQLException {
-
         if (!keepsOne() || !turn.takeForTask(patience, this::isIdleOrEmpty)) {
             return false;
         }
@@ -341,11 +340,34 @@ public final class PostgresPool implements AutoCloseable {
         }
     }
 
+    /**
+     * The first burst after a quiet time queues for one connection, while each further login takes many round trips. On a long link, that outlasts the usual
+     * wait although nothing is overloaded.
+     */
+    private Connection borrow() throws SQLException {
+        long deadlineNanos = System.nanoTime() + options.timeouts().statement().toNanos();
+        while (true) {
+            try {
+                return pool.getConnection();
+            } catch (SQLException e) {
+                if (!PostgresFailures.isPoolFull(e) || !isGrowing() || System.nanoTime() - deadlineNanos >= 0) {
+                    throw e;
+                }
+                requireUp();
+            }
+        }
+    }
+
+    private boolean isGrowing() {
+        int open = openConnections();
+        return keepsOne() && 0 < open && open < options.maximumConnections();
+    }
+
     /** Takes a connection out of turn. */
     Connection connection() {
         requireUp();
         try {
-            return passed(pool.getConnection());
+            return passed(borrow());
         } catch (SQLException e) {
             // A pool without connections is not busy: its first login is still waiting for the server.
             if (PostgresFailures.isTimeout(e) && openConnections() == 0) {

@@ -68,7 +68,7 @@ public final class CustomerLookUps implements AutoCloseable {
 
     private record Found(String customer, long atNanos) {}
 
-    /** Each partition has its own threads, so that a silent one holds up no other. It connects before the first question, which would otherwise wait for several round trips. */
+    /** Each partition has its own threads, so that a silent one holds up no other. */
     private static final class Partition {
         private final PartitionOptions options;
         private final ExecutorService threads;

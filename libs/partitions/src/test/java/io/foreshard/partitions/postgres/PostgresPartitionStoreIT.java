@@ -146,6 +146,19 @@ class PostgresPartitionStoreIT extends PartitionStoreContractTest implements Sna
         }
     }
 
+    /** Where functions are not public by default, the services' role has grants only for those of earlier releases. */
+    @Test
+    void plainWritesNeedNoNewGrant() {
+        String right = "EXECUTE ON FUNCTION foreshard.apply_plain, foreshard.apply_set";
+        execute(hereServer, DATABASE, List.of("REVOKE " + right + " FROM PUBLIC"));
+        try (PartitionStore service = open(HERE, hereServer, "foreshard_services")) {
+            StoreFixture.write(service, itemAt(HERE), 1, StoreFixture.put("v"));
+            assertEquals(1, transactionsOf(service, batch(50)));
+        } finally {
+            execute(hereServer, DATABASE, List.of("GRANT " + right + " TO PUBLIC"));
+        }
+    }
+
     /** Release 0.1 made stores without it, and whoever starts this one may have no right to add it. */
     @Test
     void aStoreWithoutTheFunctionForBatchesTakesThemOneByOne() {

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -238,6 +239,28 @@ class StoreFootprintIT {
             long used = pool.read(connection -> number(connection, "SELECT pg_backend_pid()"));
             assertEquals(kept, used);
             assertEquals(0, gate.changes());
+        }
+    }
+
+    /** A new session warms up, so a locked table makes its login as slow as a long link does. */
+    @Test
+    void theFirstBurstWaitsForSlowLogins() throws Exception {
+        Duration usualWait = Duration.ofSeconds(3);
+        PartitionOptions options = databases.create("far").withIdleConnections(PartitionOptions.IdleConnections.ONE);
+        open(options, nanos::get).close();
+        var timeouts = new PartitionOptions.Timeouts(usualWait, PATIENCE, PATIENCE.multipliedBy(2));
+        try (PostgresPool pool = new PostgresPool(options.withTimeouts(timeouts).withMaximumConnections(2));
+                Resources firstRequest = new Resources();
+                Connection admin = databases.admin("far")) {
+            firstRequest.add(pool.reserve());
+            admin.setAutoCommit(false);
+            Statements.run(admin, "LOCK foreshard.partition");
+
+            var second = CompletableFuture.supplyAsync(() -> pool.read(connection -> number(connection, "SELECT 7")));
+            Thread.sleep(usualWait.plusSeconds(1).toMillis());
+            admin.rollback();
+
+            assertEquals(7L, second.get());
         }
     }
 
