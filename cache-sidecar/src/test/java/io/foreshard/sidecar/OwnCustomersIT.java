@@ -231,7 +231,9 @@ class OwnCustomersIT {
         try (RawConnection admin = new RawConnection(euRedis.port())) {
             assertEquals(OK, admin.call("CLIENT", "PAUSE", "2200"));
         }
-        assertEquals("$-1\r\n", client.call("GET", "joe:x"));
+        assertEquals(
+                EU_2,
+                sidecar.plane().homes().locate(ItemId.parse("joe:x")).get().partition());
     }
 
     @Test

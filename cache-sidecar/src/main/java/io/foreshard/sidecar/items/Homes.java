@@ -3,6 +3,7 @@ package io.foreshard.sidecar.items;
 import io.foreshard.configuration.SidecarSettings;
 import io.foreshard.controlplane.homes.Erasures;
 import io.foreshard.core.Home;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Routing;
 import io.foreshard.core.access.Watermark;
@@ -128,9 +129,14 @@ public final class Homes implements AutoCloseable {
         return Collections.unmodifiableMap(stores);
     }
 
+    /** Returns the home that a request for the item tries first. */
+    public CompletableFuture<Home> locate(ItemId item) {
+        return map.locate(item);
+    }
+
     /** Strict reads, those of one home in one round trip, those of several in parallel. In the order of the keys. */
     public List<CompletableFuture<ItemCopy>> read(List<Key> keys) {
-        return read(keys, key -> key, key -> map.locate(key.item()));
+        return read(keys, key -> key, key -> locate(key.item()));
     }
 
     /** The same for a caller that has work to do between finding a home and asking it. */
@@ -164,7 +170,7 @@ public final class Homes implements AutoCloseable {
 
     /** Each write of it is answered as {@link #write(Key, Mutation)} does. */
     void write(HomeRequest.Write write) {
-        follow(write, map.locate(write.key().item()));
+        follow(write, locate(write.key().item()));
     }
 
     /** @param listener gets each read that is sent again, with its new home; must not block */
