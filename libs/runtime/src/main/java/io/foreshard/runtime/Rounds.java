@@ -11,11 +11,11 @@ final class Rounds {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
 
-    /** A campaign is a request to etcd, which a task with a short interval must not cause in every round. */
+    /**
+     * A campaign is a request to etcd, which a task with a short interval must not cause in every round. The leader campaigns as often as a standby, so that two
+     * do not lead for long after a key was deleted or restored.
+     */
     private static final Duration CAMPAIGN_EVERY = Duration.ofSeconds(1);
-
-    /** A term ends with its lease, which the leader notices without a campaign. So this only finds a key that was deleted or restored. */
-    private static final Duration CONFIRM_TERM_EVERY = Duration.ofSeconds(5);
 
     /** Some rounds last for a whole term. One that still makes progress after this time, which exceeds the timeouts of its calls, has overcome the failure before it. */
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(1);
@@ -94,7 +94,6 @@ final class Rounds {
             if (election != null && mayLead) {
                 election.resign();
                 mayLead = false;
-                campaignDueNanos = ticker.nanos();
             }
             return TaskState.WAITING;
         }
@@ -114,9 +113,6 @@ final class Rounds {
             campaignDueNanos = now + CAMPAIGN_EVERY.toNanos();
             mayLead = true; // stays so if the call fails
             mayLead = election.campaign();
-            if (mayLead) {
-                campaignDueNanos = now + CONFIRM_TERM_EVERY.toNanos();
-            }
         }
         return mayLead && election.term().isPresent();
     }

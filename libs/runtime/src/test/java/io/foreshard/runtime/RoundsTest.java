@@ -145,19 +145,10 @@ class RoundsTest {
     }
 
     @Test
-    void aLeaderCampaignsRarelyUntilItsTermEnds() throws InterruptedException {
-        take(22);
-        assertEquals(2, election.campaigns);
+    void aLeaderConfirmsItsTermEverySecond() throws InterruptedException {
+        take(13);
 
-        able = false;
-        take(1);
-        able = true;
-        take(1);
-        assertEquals(List.of(3, 23), List.of(election.campaigns, worked));
-
-        election.knowsTerm = false;
-        take(1);
-        assertEquals(List.of(4, 24), List.of(election.campaigns, worked));
+        assertEquals(List.of(4, 13), List.of(election.campaigns, worked));
     }
 
     @Test
