@@ -21,12 +21,15 @@ public final class ReachabilityProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ReachabilityProbe.class);
     private static final Duration INTERVAL = Duration.ofMillis(400);
 
-    /** A partition that falls silent unused is down after this pause and two timeouts, which has to be well within ten seconds. */
+    /** A partition that falls silent unused is down after this pause and two timeouts, within eight seconds in all. */
     private static final Duration MAX_IDLE_PAUSE = Duration.ofSeconds(2);
 
-    /** TCP repeats its first packet after one second and then after two more, so a longer attempt to connect would notice a return later. */
+    /**
+     * TCP repeats its first packet after one second and then after two more, so a longer attempt to connect would notice a return later. An unanswered ping, the
+     * interval and a futile attempt to connect together just exceed {@link #MIN_SILENCE}, so that no third ping is needed.
+     */
     private static final PartitionOptions.Timeouts TIMEOUTS =
-            new PartitionOptions.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3));
+            new PartitionOptions.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofMillis(2700));
 
     /** One failure may be that of a single connection, or follow a pause of this process. */
     private static final int MIN_FAILURES = 2;
@@ -60,7 +63,7 @@ public final class ReachabilityProbe {
         probe.startTasks(supervisor, ping::send, store::heldRule);
     }
 
-    private void startTasks(Supervisor supervisor, Runnable send, Runnable readThroughPool) {
+    void startTasks(Supervisor supervisor, Runnable send, Runnable readThroughPool) {
         RunningTask pinging = supervisor.start(
                 Task.every("ping-" + partition, INTERVAL, () -> ping(send)).idlingUpTo(MAX_IDLE_PAUSE));
         RunningTask watching = supervisor.start(
@@ -118,7 +121,6 @@ public final class ReachabilityProbe {
 
     private synchronized void noteAnswer() {
         failures = 0;
-
         if (reachability.isDown()) {
             LOG.info("partition '{}' answers again", partition);
         }

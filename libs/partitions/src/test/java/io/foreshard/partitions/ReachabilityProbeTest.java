@@ -8,7 +8,14 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreException.Code;
+import io.foreshard.runtime.Resources;
+import io.foreshard.runtime.Supervisor;
+import io.foreshard.runtime.Ticker;
+import io.foreshard.servers.Await;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +71,23 @@ class ReachabilityProbeTest {
 
         assertFalse(reachability.request(reachability::lookForLateRequest));
         assertFalse(reachability.lookForLateRequest());
+    }
+
+    @Test
+    void late_requests_bring_the_pings_of_an_idle_probe_forward() {
+        List<Long> pingNanos = new CopyOnWriteArrayList<>();
+        Await soon = Await.atMost(Duration.ofSeconds(30));
+        try (Resources resources = new Resources()) {
+            var supervisor = new Supervisor(resources, Ticker.SYSTEM, List.of());
+            probe.startTasks(supervisor, () -> pingNanos.add(System.nanoTime()), () -> {});
+            soon.until("the pause has grown to 1.6 s", () -> pingNanos.size() >= 4);
+
+            soon.until("a shorter pause", () -> {
+                var unused = reachability.whileUp(CompletableFuture::new);
+                int last = pingNanos.size() - 1;
+                return pingNanos.get(last) - pingNanos.get(last - 1) < TimeUnit.SECONDS.toNanos(1);
+            });
+        }
     }
 
     @Test

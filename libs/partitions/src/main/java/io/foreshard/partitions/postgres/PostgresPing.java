@@ -65,10 +65,12 @@ final class PostgresPing implements StorePing {
         return Statements.call(open, PostgresSettings.REQUIRE_PRIMARY);
     }
 
+    /** A proxy accepts connections for a lost server too, so each answer of a login gets only as long as the attempt to connect. */
     private Connection connected() throws SQLException {
         Connection open = connection;
         if (open == null) {
-            open = connections.openWithoutProof(Map.of("ApplicationName", "foreshard-ping"));
+            String timeout = PostgresSettings.seconds(options.timeouts().connect());
+            open = connections.openWithoutProof(Map.of("ApplicationName", "foreshard-ping", "socketTimeout", timeout));
             connection = open;
             Statements.run(open, PostgresSettings.KEEP_ALIVE_SETTINGS);
         }
