@@ -35,7 +35,9 @@ public final class ChangePublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangePublisher.class);
     private static final int PAGE = 1000;
-    private static final int MAX_PAGES = 20;
+
+    /** A pause follows even if more changes wait, so a round has to be much longer than that pause. */
+    private static final int MAX_PAGES = 80;
 
     /** How long published changes stay in the log of the store, for its other readers. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
