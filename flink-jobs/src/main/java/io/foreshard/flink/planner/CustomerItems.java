@@ -14,7 +14,6 @@ import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
-import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.TimerService;
 
@@ -27,7 +26,6 @@ import org.apache.flink.streaming.api.TimerService;
  */
 final class CustomerItems {
 
-    private static final byte[] NO_IDS = {};
     private static final Comparator<Map.Entry<String, StoredItem>> BY_AGE = Comparator.comparingLong(
                     (Map.Entry<String, StoredItem> item) -> item.getValue().newsMillis())
             .thenComparing(Map.Entry::getKey);
@@ -36,7 +34,7 @@ final class CustomerItems {
     private final ValueState<Integer> count;
     private final ValueState<Long> nextSweep;
     private final Appointments appointments;
-    private final ValueState<byte[]> recentIds;
+    private final RecentIds recentIds;
     private final Duration timeToLive;
     private final int maximumItems;
 
@@ -46,8 +44,7 @@ final class CustomerItems {
         this.count = context.getState(countDescriptor());
         this.appointments = new Appointments(context);
         this.nextSweep = context.getState(new ValueStateDescriptor<>("timer", Types.LONG));
-        this.recentIds = context.getState(
-                new ValueStateDescriptor<>("recent-ids", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+        this.recentIds = new RecentIds(context);
         this.timeToLive = timeToLive;
         this.maximumItems = maximumItems;
     }
@@ -59,14 +56,12 @@ final class CustomerItems {
 
     /** Whether a record of this id has been taken in before. */
     boolean isRepeat(String id) throws Exception {
-        byte[] ids = recentIds.value();
-        return ids != null && RecentIds.contains(ids, id);
+        return recentIds.contains(id);
     }
 
     /** A record of this id has been taken in. Only for a customer with items, or nothing would ever clear the memory. */
     void remember(String id) throws Exception {
-        byte[] ids = recentIds.value();
-        recentIds.update(RecentIds.with(ids == null ? NO_IDS : ids, id));
+        recentIds.add(id);
     }
 
     Optional<PlannedItem> find(String itemId) throws Exception {

@@ -160,11 +160,21 @@ final class PlacementFunction
         }
         if (record.value() instanceof CustomerQuery query) {
             answer(query, context);
-        } else if (items.isRepeat(record.id())) {
+            return;
+        }
+        Optional<PlannedItem> stored = items.find(record.itemId());
+        if (!isNewestRun(record, stored) && items.isRepeat(record.id())) {
             metrics.recordsRepeated.inc();
         } else if (!isErased(record)) {
-            take(record, context, out);
+            take(record, stored, context, out);
         }
+    }
+
+    /** A run that ends after all accesses that its item knows of is no repeat, so the recent ids need not be read. */
+    private static boolean isNewestRun(PlannerRecord record, Optional<PlannedItem> stored) {
+        return record.value() instanceof AccessRun run
+                && stored.isPresent()
+                && run.getLastAccess() > stored.get().newsMillis();
     }
 
     /** Most records are such scores. {@link ItemIntake#ignores} would drop them too, but only after the recent ids are read and the item is unpacked. */
@@ -209,7 +219,12 @@ final class PlacementFunction
         }
     }
 
-    private void take(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out) throws Exception {
+    private void take(
+            PlannerRecord record,
+            Optional<PlannedItem> stored,
+            ReadOnlyContext context,
+            Collector<MigrationRequest> out)
+            throws Exception {
         if (record.value() instanceof MigrationEvent event) {
             moves.add(event);
         }
@@ -218,7 +233,6 @@ final class PlacementFunction
             return;
         }
         long eventMillis = record.eventTimeMillis().orElse(context.currentWatermark());
-        Optional<PlannedItem> stored = items.find(record.itemId());
         if (record.endsItem()) {
             // The score may be repeated or overtaken after the item has been created again.
             if (stored.isPresent() && stored.get().newsMillis() < eventMillis) {

@@ -1,35 +1,85 @@
 package io.foreshard.flink.planner;
 
+import static java.util.Objects.requireNonNullElse;
+import static org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO;
+
 import io.foreshard.core.StableHash;
 import java.nio.ByteBuffer;
+import org.apache.flink.api.common.functions.RuntimeContext;
+import org.apache.flink.api.common.state.MapState;
+import org.apache.flink.api.common.state.MapStateDescriptor;
+import org.apache.flink.api.common.state.ValueState;
+import org.apache.flink.api.common.state.ValueStateDescriptor;
+import org.apache.flink.api.common.typeinfo.Types;
 
 /**
- * The last {@value #CAPACITY} ids of one customer's records, as 64-bit hashes, the newest last: what is among them is a
- * repeat. Immutable functions on the stored bytes; empty bytes are an empty memory.
+ * Remembers the ids of at least the last {@value #CAPACITY} records of the customer at hand, as 64-bit hashes in keyed state.
+ *
+ * <p>Adding an id rewrites only a small open page. A full page replaces the oldest one in a ring. Once there is a full page, the open one ends with a
+ * further byte, which is its place in the ring. Releases up to 0.4 kept all ids in the open page. Not thread-safe.
  */
 final class RecentIds {
 
     /** Records of one customer between a record and its repeat, after a restart of a producer, at most. */
     static final int CAPACITY = 64;
 
-    private RecentIds() {}
+    private static final int IDS_PER_PAGE = 16;
+    private static final int PAGES = CAPACITY / IDS_PER_PAGE;
+    private static final byte[] NO_IDS = {};
 
-    static boolean contains(byte[] remembered, String id) {
+    private final ValueState<byte[]> openPage;
+    private final MapState<Byte, byte[]> fullPages;
+
+    RecentIds(RuntimeContext context) {
+        openPage = context.getState(new ValueStateDescriptor<>("recent-ids", BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+        fullPages = context.getMapState(
+                new MapStateDescriptor<>("earlier-ids", Types.BYTE, BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+    }
+
+    boolean contains(String id) throws Exception {
         long hash = StableHash.of(id);
-        ByteBuffer hashes = ByteBuffer.wrap(remembered);
-        while (hashes.remaining() >= Long.BYTES) {
-            if (hashes.getLong() == hash) {
+        byte[] open = requireNonNullElse(openPage.value(), NO_IDS);
+        return holds(open, hash) || (hasPlace(open) && isInFullPage(hash));
+    }
+
+    void add(String id) throws Exception {
+        byte[] open = requireNonNullElse(openPage.value(), NO_IDS);
+        if (open.length >= IDS_PER_PAGE * Long.BYTES) {
+            byte place = hasPlace(open) ? open[open.length - 1] : 0;
+            fullPages.put(place, open);
+            open = new byte[] {(byte) ((place + 1) % PAGES)};
+        }
+        openPage.update(ByteBuffer.allocate(Long.BYTES + open.length)
+                .putLong(StableHash.of(id))
+                .put(open)
+                .array());
+    }
+
+    void clear() {
+        openPage.clear();
+        fullPages.clear();
+    }
+
+    private boolean isInFullPage(long hash) throws Exception {
+        for (byte[] page : fullPages.values()) {
+            if (holds(page, hash)) {
                 return true;
             }
         }
         return false;
     }
 
-    static byte[] with(byte[] remembered, String id) {
-        int kept = Math.min(remembered.length, (CAPACITY - 1) * Long.BYTES);
-        return ByteBuffer.allocate(kept + Long.BYTES)
-                .put(remembered, remembered.length - kept, kept)
-                .putLong(StableHash.of(id))
-                .array();
+    private static boolean hasPlace(byte[] page) {
+        return page.length % Long.BYTES != 0;
+    }
+
+    private static boolean holds(byte[] page, long hash) {
+        ByteBuffer hashes = ByteBuffer.wrap(page);
+        while (hashes.remaining() >= Long.BYTES) {
+            if (hashes.getLong() == hash) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.StateTraffic;
 import io.foreshard.flink.TestCustomers;
+import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.QueryKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,14 +42,25 @@ class RecordCostHarnessTest {
         assertWithinTwice(alone, bytesOf(atHome(MANY, SIX_WEEKS), score));
     }
 
-    /** A run also reads and writes the customer's recent ids, of which a small customer has fewer than their fixed maximum. */
+    /** Every single run counts, so work that only some of them do cannot hide in an average. */
     @Test
     void aRunAtHomeCostsTheSameForLargeAndOldCustomers() throws Exception {
-        Feeding longRun =
-                harness -> harness.read(run(ITEM, EUROPE, MIDNIGHT, 10_000).build());
-        long recentIds = 2L * RecentIds.CAPACITY * Long.BYTES;
+        long small = bytesOf(atHome(1, DAY), harness -> harness.read(longRun(0)));
+        StateTraffic traffic = new StateTraffic();
+        try (PlacementHarness harness = PlacementHarness.openOn(traffic.backend())) {
+            atHome(MANY, SIX_WEEKS).feed(harness);
+            for (int number = 0; number < RecentIds.CAPACITY; number++) {
+                long before = traffic.bytes();
+                harness.read(longRun(number));
+                assertWithinTwice(small, traffic.bytes() - before);
+            }
+        }
+    }
 
-        assertWithinTwice(bytesOf(atHome(1, DAY), longRun), bytesOf(atHome(MANY, SIX_WEEKS), longRun) - recentIds);
+    private static AccessRun longRun(int number) {
+        return run(ITEM, EUROPE, MIDNIGHT, 10_000 + number)
+                .setLastAccess(MIDNIGHT.toEpochMilli() + number)
+                .build();
     }
 
     @Test

@@ -89,6 +89,27 @@ class ResidentItemsHarnessTest {
         }
     }
 
+    /** A repeat that is not recognized brings its removed item back. */
+    @Test
+    void eachOfTheLast64RecordsIsRecognizedWhenItIsRepeated() throws Exception {
+        try (PlacementHarness harness = PlacementHarness.open(Map.of())) {
+            harness.reach(MIDNIGHT).read(run(ITEM, EUROPE, MIDNIGHT, 1).build());
+            ItemId removed = new ItemId(ITEM.customerId(), "removed");
+            for (int length = 1; length <= 200; length++) {
+                harness.read(run(removed, EUROPE, MIDNIGHT, length).build())
+                        .read(PlacementFunctionHarnessTest.moved(removed, null, length));
+                for (int repeated = Math.max(1, length - 63); repeated <= length; repeated++) {
+                    harness.read(run(removed, EUROPE, MIDNIGHT, repeated).build());
+                }
+                assertEquals(
+                        1, harness.ask(QueryKind.EXPLAIN, ITEM.customerId()).getItemCount(), "record " + length);
+            }
+
+            harness.read(run(removed, EUROPE, MIDNIGHT, 100).build());
+            assertEquals(2, harness.ask(QueryKind.EXPLAIN, ITEM.customerId()).getItemCount(), "the memory is bounded");
+        }
+    }
+
     @Test
     void aResidentTakesLittleState() throws Exception {
         int customers = 100;
