@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,16 +34,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends access events to Kafka, up to a rate limit, through a bounded buffer; what does not fit is dropped and counted. The first event after a quiet time
- * leaves immediately. Further ones are collected during a pause, since large batches compress well and cost the sidecar, the broker and the analyzer less.
- * Thread-safe.
+ * leaves immediately. Further ones are collected during a {@link BatchPause}. Thread-safe.
  */
 public final class AccessLog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessLog.class);
     private static final int MAX_PENDING = 100_000;
+    private static final int MAX_COLLECTED = 5_000;
     private static final int BATCH = 500;
     private static final Duration PAUSE = Duration.ofMillis(250);
-    private static final Duration MIN_PAUSE = Duration.ofMillis(25);
     private static final long CLOSE_MILLIS = 1000;
     private static final Duration KAFKA_POLL = Duration.ofMillis(100);
 
@@ -80,7 +78,8 @@ public final class AccessLog implements AutoCloseable {
     private final LongAdder sent = new LongAdder();
     private final LimitedLog refusals = LimitedLog.oncePer(Duration.ofMinutes(1), LOG);
     private final AtomicBoolean refused = new AtomicBoolean();
-    private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile BatchPause pause = new BatchPause(MAX_COLLECTED);
+    private volatile boolean closed;
 
     /**
      * @param producer is closed by the caller, and may block the log's own thread
@@ -99,7 +98,7 @@ public final class AccessLog implements AutoCloseable {
         this.timeScale = timeScale;
         this.waiting = new ArrayBlockingQueue<>(MAX_PENDING);
         this.allowance = new Allowance(perSecond);
-        this.task = supervisor.startLoop("access-log", this::run, closing::countDown);
+        this.task = supervisor.startLoop("access-log", this::run, this::stop);
     }
 
     /** Returns how many of these accesses may be added, and counts the others as dropped. Never blocks. */
@@ -116,6 +115,7 @@ public final class AccessLog implements AutoCloseable {
         if (!waiting.offer(new Entry(access, atMillis))) {
             dropped.increment();
         }
+        pause.note(access);
     }
 
     public long dropped() {
@@ -133,7 +133,7 @@ public final class AccessLog implements AutoCloseable {
 
     private void run() {
         try {
-            while (!isClosing() && !producer.awaitOpen(KAFKA_POLL)) {}
+            while (!closed && !producer.awaitOpen(KAFKA_POLL)) {}
             sendAll();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -142,18 +142,19 @@ public final class AccessLog implements AutoCloseable {
 
     private void sendAll() throws InterruptedException {
         List<Entry> batch = new ArrayList<>(BATCH);
-        long pauseMillis = timeScale.interval(PAUSE, MIN_PAUSE).toMillis();
+        Duration longestPause = timeScale.interval(PAUSE, BatchPause.MINIMUM);
         boolean over = false;
         while (!over) {
-            boolean last = isClosing();
+            pause = new BatchPause(MAX_COLLECTED); // It has to hear of every access that this round leaves behind.
+            boolean last = closed;
             try {
                 take(batch, last ? Duration.ZERO : PAUSE);
                 boolean full = batch.size() == BATCH;
                 send(batch);
                 reportToTask();
                 over = last && !full;
-                if (!full && !batch.isEmpty()) {
-                    boolean unused = closing.await(pauseMillis, TimeUnit.MILLISECONDS);
+                if (!full && !last && !batch.isEmpty()) {
+                    pause.await(longestPause);
                 }
             } catch (RuntimeException e) {
                 LOG.error("sending access events failed; continuing", e);
@@ -171,8 +172,9 @@ public final class AccessLog implements AutoCloseable {
         }
     }
 
-    private boolean isClosing() {
-        return closing.getCount() == 0;
+    private void stop() {
+        closed = true;
+        pause.shorten();
     }
 
     private void reportToTask() {

@@ -77,7 +77,7 @@ public final class PlannerGraph {
             DataStream<MigrationEvent> migrations, DataStream<PlannerRecord> policies) {
         DataStream<PlannerRecord> demands =
                 policies.union(wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")));
-        DataStream<PlannerRecord> records = timed(values(PlannerSources.runs()), "runs")
+        DataStream<PlannerRecord> records = wiring.unbuffered(timed(values(PlannerSources.runs()), "runs"))
                 .union(
                         scores(),
                         wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),

@@ -3,6 +3,8 @@ package io.foreshard.flink.topics;
 import io.foreshard.configuration.ForeshardConfiguration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * How often the tasks of a job wake up, in clock time. Each wake-up costs as much as many records, so at a modest load these intervals decide what the jobs
@@ -14,14 +16,24 @@ import java.time.temporal.ChronoUnit;
 public record JobPace(Duration watermarkInterval, Duration accessFetchWait) {
 
     private static final Duration WATERMARK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration ACCESS_FETCH_WAIT = Duration.ofMillis(200);
+
+    /** A traveller waits for this, so the planner passes runs on without the 100 ms of Flink's buffers. */
+    private static final Duration ACCESS_FETCH_WAIT = Duration.ofMillis(150);
+
     private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
 
     /** A partition's silence is measured between watermarks, and must not be mistaken for the pause between two fetches. */
     private static final int ROUNDS_PER_IDLE_TIMEOUT = 10;
 
+    /** Scores and alarms wait for a window, its lateness, and then a watermark. The last must be negligible beside each of the others. */
+    private static final int WATERMARKS_PER_WAIT = 300;
+
     public static JobPace of(ForeshardConfiguration configuration) {
-        return new JobPace(interval(WATERMARK_INTERVAL, configuration), interval(ACCESS_FETCH_WAIT, configuration));
+        Duration watermarks = Collections.min(List.of(
+                WATERMARK_INTERVAL,
+                configuration.analyzer().window().dividedBy(WATERMARKS_PER_WAIT),
+                configuration.analyzer().lateness().dividedBy(WATERMARKS_PER_WAIT)));
+        return new JobPace(interval(watermarks, configuration), interval(ACCESS_FETCH_WAIT, configuration));
     }
 
     private static Duration interval(Duration usual, ForeshardConfiguration configuration) {

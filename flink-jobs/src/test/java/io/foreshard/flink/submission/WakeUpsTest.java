@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.flink.AccessPatternAnalyzer;
 import io.foreshard.flink.MigrationPlanner;
 import io.foreshard.flink.TestConfiguration;
+import io.foreshard.flink.topics.JobPace;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -33,13 +34,22 @@ class WakeUpsTest {
         assertEquals(millis, job.getConfig().getAutoWatermarkInterval());
     }
 
+    @ParameterizedTest
+    @CsvSource({"1h, 5m, 1000", "1h, 0s, 50", "1h, 30s, 100", "4m, 5m, 800"})
+    void shortWindowsAndAShortLatenessGetPromptWatermarks(String window, String lateness, long millis) {
+        JobPace pace =
+                JobPace.of(TestConfiguration.with(Map.of("analyzer.window", window, "analyzer.lateness", lateness)));
+
+        assertEquals(Duration.ofMillis(millis), pace.watermarkInterval());
+    }
+
     @Test
     void onlyConnectionsThatCanCarryManyRecordsHaveAThreadToFlushThem() {
         assertEquals(
                 Set.of("access-logs: accept", "accesses", "map changes"),
                 buffering(AccessPatternAnalyzer.JOB, new Configuration()));
         assertEquals(
-                Set.of("runs: event time", "scores: event time", "shard map: event time"),
+                Set.of("scores: event time", "shard map: event time"),
                 buffering(MigrationPlanner.JOB, new Configuration()));
     }
 
