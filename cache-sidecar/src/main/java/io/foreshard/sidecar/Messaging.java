@@ -127,11 +127,12 @@ final class Messaging {
     }
 
     /** Applies the change logs of all partitions to the targets, in the background. */
-    void followChanges(ChangeFollower.Targets targets) {
+    ChangeFollower followChanges(ChangeFollower.Targets targets) {
         var follower =
                 new ChangeFollower(client, name(Topic.ITEM_CHANGES), targets, configuration.sidecar(), schemas, clock);
         supervisor.start(Task.every("cache-catch-up", CATCH_UP_EVERY, targets.regional()::catchUp));
         supervisor.startLoop("change-follower", follower);
+        return follower;
     }
 
     CacheKeeper cacheKeeper(StandingIndex index, Set<PartitionId> nearby) {

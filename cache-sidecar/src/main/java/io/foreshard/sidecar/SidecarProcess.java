@@ -195,7 +195,8 @@ final class SidecarProcess implements Service {
         directory = directory(homes, policies);
         Prefetching prefetching =
                 new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
-        messaging.followChanges(new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
+        ChangeFollower changes = messaging.followChanges(
+                new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
         policies.listen(plane::purge);
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetching.start(messaging, resources, supervisor);
@@ -204,6 +205,9 @@ final class SidecarProcess implements Service {
             supervisor.start(prefetching
                     .keeping(cache, messaging, partitions.local().keySet(), watermarks)
                     .electedBy(new Election(etcd, lease, prefetching.keeperName(), name())));
+        } else if (regional instanceof RedisRegionalCache) {
+            String role = "cache-invalidator-" + region;
+            supervisor.start(changes.invalidatingForRegion(role).electedBy(new Election(etcd, lease, role, name())));
         }
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));

@@ -11,6 +11,9 @@ import io.foreshard.core.Region;
 import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.codec.Topic;
+import io.foreshard.servers.RedisOptions;
+import io.foreshard.servers.RedisServer;
+import io.foreshard.servers.TemporaryFolder;
 import io.foreshard.sidecar.items.Key;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -160,7 +163,11 @@ class InvalidationsIT {
     }
 
     private static boolean hasOldCopy(String key) {
-        return String.valueOf(usCache.get("fsc:" + key)).endsWith("old");
+        return hasOldCopy(usCache, key);
+    }
+
+    private static boolean hasOldCopy(Jedis cache, String key) {
+        return String.valueOf(cache.get("fsc:" + key)).endsWith("old");
     }
 
     /** A sidecar skips a slow Redis and then answers from its memory, so each attempt takes a new key. */
@@ -189,6 +196,31 @@ class InvalidationsIT {
             assertEquals("new", us.get(plain));
         } finally {
             usCache.aclSetUser("default", "+hget");
+        }
+    }
+
+    /** The sidecar has a Redis of its own, which the keeper does not touch. */
+    @Test
+    void without_standing_copies_a_deleted_value_leaves_the_redis_too() throws Exception {
+        TemporaryFolder folder = RESOURCES.add(TemporaryFolder.create("invalidations"));
+        RedisServer server = RESOURCES.add(RedisServer.start(folder.resolve("cache"), RedisOptions.cache(8 << 20)));
+        Jedis cache = connect(server.port());
+        var configuration = world.document()
+                .set("sidecar.standingCopies.lifetime", "0s")
+                .set("sidecar.cacheTimeToLive", "1h")
+                .set("sidecar.localCache", "0B")
+                .set("caches.us-east.port", server.port())
+                .toConfiguration(Map.of());
+        String key = "cleo:cart";
+        eu.set(key, "old");
+        try (var sidecar = new SidecarProcess(configuration, SidecarWorld.US, InstantSource.system())) {
+            Jedis reader = connect(sidecar.server().address().getPort());
+            await("a copy", SOON, () -> reply(() -> reader.get(key)).equals("old") && hasOldCopy(cache, key));
+            // The changes are repeated, because the election may not be over yet.
+            await("the invalidation", SOON, () -> {
+                eu.set(key, "old");
+                return eu.del(key) == 1 && !hasOldCopy(cache, key);
+            });
         }
     }
 

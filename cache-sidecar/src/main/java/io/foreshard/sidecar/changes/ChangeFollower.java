@@ -5,6 +5,7 @@ import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.runtime.CurrentTask;
+import io.foreshard.runtime.Task;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.ConsumerLoop;
 import io.foreshard.schemas.topics.TopicFollower;
@@ -37,6 +38,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
     private static final Duration GATHERING = Duration.ofMillis(75);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration ELECTION_LOOK = Duration.ofSeconds(1);
 
     private final ConsumerLoop loop;
     private final String topic;
@@ -49,6 +51,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private final StaleBounds staleBounds;
     private final InstantSource clock;
     private final ChangeReader reader;
+    private volatile boolean invalidatesForRegion;
 
     /**
      * What it keeps up to date.
@@ -76,6 +79,12 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
         this.targets = targets;
 
         this.clock = clock;
+    }
+
+    /** Returns the task for a region without a keeper. It needs an election, whose winner drops the outdated copies from the region's Redis too. */
+    public Task invalidatingForRegion(String name) {
+        return Task.every(name, ELECTION_LOOK, () -> invalidatesForRegion = true)
+                .otherwise(() -> invalidatesForRegion = false);
     }
 
     /** Until the thread is interrupted. */
@@ -118,6 +127,9 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     @Override
     public void changed(PartitionId home, RegionalCache.Logged change) {
         Key key = change.key();
+        if (invalidatesForRegion) {
+            targets.regional().invalidate(key, change.stamp(), change.closing());
+        }
         // The floors keep this process from older copies in Redis, which only stale reads could serve beyond the bound.
         if (staleBounds.isOn() && staleBounds.boundOf(key.item()).isPresent()) {
             targets.regional().ensureApplied(change);

@@ -8,6 +8,7 @@ local TOTAL = 'bytes'
 local ENTRY_BYTES, NAMES_PER_ENTRY = 350, 4
 local MAX_REMOVALS = 1000
 local SOON_MILLIS = 1000
+local CLOCK_MARGIN_MILLIS = 500
 
 local consumed = 4
 local function argument()
@@ -124,6 +125,22 @@ local function count_due()
   return redis.call('ZCOUNT', DUE, '-inf', now + SOON_MILLIS)
 end
 
+-- Records that invalidations may have been lost until then.
+local function record_loss(until_millis)
+  local before = tonumber(redis.call('HGET', PROGRESS, 'missed')) or 0
+  redis.call('HSET', PROGRESS, 'missed', string.format('%d', math.max(before, until_millis)))
+  return redis.call('PEXPIRE', PROGRESS, lifetime)
+end
+
+-- A restart or a failover can bring dropped copies back, and both change the replication id. This fails if the server hides that id, or is full.
+local function notice_new_server()
+  local server = assert(string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)'))
+  if redis.call('HGET', PROGRESS, 'server') ~= server then
+    record_loss(now + CLOCK_MARGIN_MILLIS)
+    redis.call('HSET', PROGRESS, 'server', server)
+  end
+end
+
 local operations = {}
 
 -- Notes uses of items that live in this region.
@@ -179,6 +196,7 @@ function operations.recall()
   local head, customer_hash = head_of(items[1]), tonumber(argument())
   require_primary()
   if not head then return '' end
+  notice_new_server()
   local copy = redis.call('GET', items[1])
   local home = struct.unpack('>i2c0', copy, 84)
   local streams, missed_until = unpack(redis.call('HMGET', PROGRESS, 'streams', 'missed'))
@@ -189,9 +207,7 @@ function operations.recall()
 end
 
 function operations.miss()
-  local before = tonumber(redis.call('HGET', PROGRESS, 'missed')) or 0
-  redis.call('HSET', PROGRESS, 'missed', string.format('%d', math.max(before, tonumber(argument()))))
-  return redis.call('PEXPIRE', PROGRESS, lifetime)
+  return record_loss(tonumber(argument()))
 end
 
 -- Returns the next changes among the arguments: those of local items, and those that may need a fetch.
@@ -268,4 +284,6 @@ local is_frequent = ARGV[1] == 'follow' or ARGV[1] == 'note' or ARGV[1] == 'reca
 if not is_frequent and redis.call('ZCARD', FAR) + redis.call('ZCARD', NEAR) ~= math.max(0, redis.call('HLEN', INFO) - 1) then
   redis.call('UNLINK', FAR, NEAR, DUE, INFO)
 end
+-- The sooner a new server is noticed, the more copies are proven current afterwards. Only stale reads depend on it.
+if ARGV[1] == 'take' or ARGV[1] == 'use' then pcall(notice_new_server) end
 return operations[ARGV[1]]()

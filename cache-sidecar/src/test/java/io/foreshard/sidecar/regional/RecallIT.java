@@ -13,6 +13,7 @@ import io.foreshard.core.access.Watermark;
 import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.core.store.ItemValue;
+import io.foreshard.partitions.redis.CachedCopies;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.RedisOptions;
 import io.foreshard.servers.RedisServer;
@@ -36,6 +37,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import redis.clients.jedis.Jedis;
 
 /** What a sidecar can prove about a copy from the region's Redis alone, while no keeper runs. */
 class RecallIT {
@@ -54,6 +56,18 @@ class RecallIT {
 
     RecallIT() {
         keepStanding(other);
+        knowServerSinceLongAgo();
+    }
+
+    private void knowServerSinceLongAgo() {
+        try (Jedis redis = connect()) {
+            String id = redis.info("replication").replaceFirst("(?s).*master_replid:(\\w+).*", "$1");
+            redis.hset(CachedCopies.PROGRESS, "server", id);
+        }
+    }
+
+    private Jedis connect() {
+        return new Jedis("127.0.0.1", server.port(), (int) SOON.toMillis());
     }
 
     private RedisRegionalCache cache() {
@@ -150,6 +164,49 @@ class RecallIT {
             return index.progress().get("missed").isPresent();
         });
         assertEquals(Optional.empty(), other.recall(changed).join());
+    }
+
+    @Test
+    void what_a_restart_brings_back_is_recalled_only_after_a_keeper_has_caught_up() throws Exception {
+        Key changed = fill("anna");
+        Key same = fill("ben");
+        try (Jedis redis = connect()) {
+            redis.save();
+        }
+        one.invalidate(changed, new Stamp(1, 2), false);
+        Await.atMost(SOON).until("the invalidation", () -> one.flush().join());
+        server.kill();
+        server.restart();
+        Await.atMost(SOON)
+                .until(
+                        "the dropped copy",
+                        () -> read(changed).copy() != null && one.flush().join());
+
+        assertEquals(Optional.empty(), one.recall(changed).join());
+
+        Await.atMost(SOON).until("the other copy", () -> {
+            KeeperProgress progress = index.progress();
+            progress.spreadOver(1);
+            progress.followFrom(0, readAt);
+            progress.followFrom(HOME, 0, readAt);
+            progress.advance(HOME, 0, System.currentTimeMillis());
+            return index.follow(List.of(new StandingIndex.Change(changed, new Stamp(1, 2), false, true)), progress)
+                    && one.recall(same).join().isPresent();
+        });
+    }
+
+    @Test
+    void a_server_that_hides_its_id_keeps_its_index_and_recalls_nothing() {
+        Key key = fill("anna");
+        try (Jedis redis = connect()) {
+            redis.aclSetUser("default", "-info");
+        }
+        Await.atMost(SOON).until("a standing copy", () -> {
+            one.used(new RegionalCache.Use(key, true, true));
+            return index.take(1).copies() == 1;
+        });
+
+        assertEquals(Optional.empty(), one.recall(key).join());
     }
 
     @Test
