@@ -19,7 +19,13 @@ public record TimeScale(
                 value = "1",
                 range = "0.001..1000000",
                 text = "Event seconds per second of the clock; 1 in production, more in a replay")
-        double factor)
+        double factor,
+
+        @Setting(
+                value = "false",
+                text =
+                        "Whether a replay sends and fetches accesses, and advances event time, only as often as production does; for measuring CPU time")
+        boolean realTimeIntervals)
         implements Serializable {
 
     /** Event time is clock time. */
@@ -29,6 +35,10 @@ public record TimeScale(
         if (!(factor > 0) || Double.isInfinite(factor)) {
             throw new IllegalArgumentException("time scale factor " + factor + ": expected a number above 0");
         }
+    }
+
+    public TimeScale(Instant clockOrigin, Instant eventOrigin, double factor) {
+        this(clockOrigin, eventOrigin, factor, /* realTimeIntervals= */ false);
     }
 
     public Instant toEventTime(Instant clock) {
@@ -65,7 +75,7 @@ public record TimeScale(
      * @param usual the interval in real time
      */
     public Duration interval(Duration usual, Duration minimum) {
-        Duration scaled = factor > 1 ? toClockDuration(usual) : usual;
+        Duration scaled = factor > 1 && !realTimeIntervals ? toClockDuration(usual) : usual;
         return scaled.compareTo(minimum) < 0 ? minimum : scaled;
     }
 

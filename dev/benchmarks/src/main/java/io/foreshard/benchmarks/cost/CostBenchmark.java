@@ -61,7 +61,7 @@ public final class CostBenchmark extends BenchmarkCommand {
     @Option(
             names = "--lag-seconds",
             description = "how far the jobs may be behind when the day begins and ends; default ${DEFAULT-VALUE}")
-    private int lagSeconds = 2;
+    private int lagSeconds = 3;
 
     @Option(
             names = "--jfr",
@@ -113,7 +113,7 @@ public final class CostBenchmark extends BenchmarkCommand {
             throws Exception {
         progress.log("%s: starting a stack", name);
         try (TemporaryFolder folder = TemporaryFolder.create("cost");
-                LocalStack stack = start(plan, folder, options -> options.release = release);
+                LocalStack stack = start(plan, folder, options -> CostStacks.useRelease(options, release));
                 SystemRun run = new SystemRun(plan, stack, progress, doubt -> report.doubts.add(name + ": " + doubt))) {
             return run.measure(recordings == null ? null : recordings.resolve(name));
         }
@@ -139,6 +139,7 @@ public final class CostBenchmark extends BenchmarkCommand {
     }
 
     private static void removeServices(StackOptions options) {
+        CostStacks.useRelease(options, Release.CURRENT);
         options.executors = 0;
         options.sidecars = false;
         options.kafkaOptimized = false; // It is not measured, and starts sooner this way.

@@ -3,6 +3,7 @@ package io.foreshard.benchmarks.cost;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.stack.FlinkMode;
+import io.foreshard.stack.Release;
 import io.foreshard.stack.StackOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,14 @@ final class CostStacks {
             stack.regions.forEach(region ->
                     stack.settings.put("partitions." + partitionIn(region) + ".maximumConnections", CONNECTIONS));
         });
+    }
+
+    /** Requests arrive at a real rate, so they are batched as in production. Release 0.4 has the same intervals at any time scale. */
+    static void useRelease(StackOptions stack, Release release) {
+        stack.release = release;
+        if (release.equals(Release.CURRENT)) {
+            stack.settings.put("timeScale.realTimeIntervals", "true");
+        }
     }
 
     static PartitionId partitionIn(Region region) {
