@@ -43,12 +43,12 @@ public final class CostBenchmark extends BenchmarkCommand {
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
     @Option(names = "--requests-per-second", description = "the rate of the traffic; default ${DEFAULT-VALUE}")
-    private int requestsPerSecond = 500;
+    private int requestsPerSecond = 300;
 
     @Option(
             names = "--day-seconds",
             description = "how long a day takes; a longer one has more customers; default ${DEFAULT-VALUE}")
-    private int daySeconds = 60;
+    private int daySeconds = 40;
 
     @Option(names = "--max-items", description = "the items of the largest customer; default ${DEFAULT-VALUE}")
     private int maxItems = 5_000;
@@ -56,7 +56,7 @@ public final class CostBenchmark extends BenchmarkCommand {
     @Option(
             names = "--warm-up-seconds",
             description = "the traffic between history and measurement; default ${DEFAULT-VALUE}")
-    private int warmUpSeconds = 20;
+    private int warmUpSeconds = 60;
 
     @Option(
             names = "--lag-seconds",

@@ -27,7 +27,7 @@ final class LiveClients implements AutoCloseable {
         void perform(CustomerRequest request) throws IOException;
 
         @Override
-        void close();
+        default void close() {}
     }
 
     LiveClients(RequestSequence requests, TimeScale scale, Supplier<Target> targets) {

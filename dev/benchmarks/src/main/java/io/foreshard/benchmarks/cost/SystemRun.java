@@ -64,8 +64,10 @@ final class SystemRun implements AutoCloseable {
         long cleared = createItems();
         progress.log("writing the history");
         Map<ItemId, Long> history = kafka.logHistory(requests, scale, request -> true);
+        catchUp(scale);
         try (LiveClients clients = new LiveClients(requests, scale, () -> new SidecarTarget(stack))) {
-            warmUp();
+            progress.log("warming up");
+            Thread.sleep(1_000L * plan.warmUpSeconds());
             long suppressed = job(SystemCost.ANALYZER).countOfAnalyzer(SUPPRESSED);
             Day day = recordings == null ? measureDay(clients) : recordDay(clients, recordings);
             Map<String, SystemCost.Use> uses = usesWithIdleTime(day);
@@ -90,7 +92,15 @@ final class SystemRun implements AutoCloseable {
         return kafka.clearLog();
     }
 
-    private void warmUp() throws Exception {
+    /** The traffic goes only to the log meanwhile, so that the jobs have the machine for themselves. */
+    private void catchUp(TimeScale scale) throws Exception {
+        try (LiveClients logging = new LiveClients(requests, scale, () -> kafka::log)) {
+            replayHistory();
+            logging.stop(doubts);
+        }
+    }
+
+    private void replayHistory() throws Exception {
         progress.log("starting the jobs");
         stack.startJobsApart(Map.of(
                 SystemCost.ANALYZER,
@@ -99,10 +109,7 @@ final class SystemRun implements AutoCloseable {
                 MigrationPlanner.class.getName()));
         progress.log("the jobs read the history");
         awaitCurrent();
-        progress.log("warming up");
-        Instant warm = Instant.now().plusSeconds(plan.warmUpSeconds());
         kafka.awaitRead(PLANNER_GROUP, kafka.ends(PLANNER_INPUT));
-        sleepUntil(warm);
     }
 
     private void awaitCurrent() {
@@ -111,8 +118,7 @@ final class SystemRun implements AutoCloseable {
                 .until("the jobs catch up; on a slow or busy machine, lower --requests-per-second", () -> {
                     double lag = witness.lagSeconds();
                     progress.logEvery(
-                            20,
-                            () -> String.format(Locale.ROOT, "  at least %.1f days are left", lag / plan.daySeconds()));
+                            20, () -> String.format(Locale.ROOT, "  the jobs are at least %.0f s behind", lag));
                     return lag <= plan.lagSeconds();
                 });
     }
