@@ -125,9 +125,30 @@ public final class PackedInput {
     int[] riceAll(int count) {
         int k = (int) bits(PackedOutput.RICE_PARAMETER_BITS);
         int[] values = new int[count];
-        for (int i = 0; i < count; i++) {
-            values[i] = rice(k);
+        int read = 0;
+        while (read < count) {
+            values[read] = rice(k);
+            read = riceWithinWord(values, read + 1, k);
         }
         return values;
+    }
+
+    /** Most codes take a few bits, so this reads all that lie within the next 64, up to an escaped one. Returns the index of the first value that is left. */
+    private int riceWithinWord(int[] values, int from, int k) {
+        long ahead = peek();
+        int used = 0;
+        int next = from;
+        while (next < values.length) {
+            int quotient = Long.numberOfLeadingZeros(~ahead);
+            int codeBits = quotient + 1 + k;
+            if (quotient >= PackedOutput.RICE_ESCAPE || used + codeBits > Long.SIZE) {
+                break;
+            }
+            values[next++] = (quotient << k) | (int) leading(ahead << (quotient + 1), k);
+            ahead <<= codeBits;
+            used += codeBits;
+        }
+        skip(used);
+        return next;
     }
 }

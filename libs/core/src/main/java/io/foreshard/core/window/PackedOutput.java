@@ -1,7 +1,9 @@
 package io.foreshard.core.window;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.IntToLongFunction;
 
 /**
  * A growing string of bits, most significant bit first, for state that is stored millions of times. Not thread-safe.
@@ -14,9 +16,9 @@ public final class PackedOutput {
     static final int RICE_ESCAPE = 20;
     static final int RICE_PARAMETER_BITS = 5;
 
-    private byte[] bytes = new byte[256];
+    private long[] words = new long[32];
 
-    /** Bytes that are full, eight at a time. */
+    /** So many words are full. */
     private int length;
 
     /** The bits after them from the left on, and how many there are, below 64. */
@@ -33,11 +35,10 @@ public final class PackedOutput {
         open |= left >>> openBits;
         openBits += count;
         if (openBits >= Long.SIZE) {
-            if (length + Long.BYTES > bytes.length) {
-                bytes = Arrays.copyOf(bytes, bytes.length * 2);
+            if (length == words.length) {
+                words = Arrays.copyOf(words, 2 * length);
             }
-            writeOpen(bytes, length + Long.BYTES);
-            length += Long.BYTES;
+            words[length++] = open;
             openBits -= Long.SIZE;
             open = openBits == 0 ? 0 : left << (count - openBits);
         }
@@ -127,13 +128,22 @@ public final class PackedOutput {
         int[] frequencies = all > 0 && all < values.length ? frequencies(values, all) : null;
         // Where every value fits into the low bits, more of them only cost more.
         int enough = Integer.SIZE - Integer.numberOfLeadingZeros(all);
-        int best = 0;
+        return cheapestParameter(
+                Math.min(31, enough),
+                values.length,
+                k -> frequencies != null ? riceBitsByFrequency(frequencies, k) : riceBits(values, k));
+    }
+
+    private static int cheapestParameter(int highest, int valueCount, IntToLongFunction bitsWith) {
+        int best = highest;
         long bestBits = Long.MAX_VALUE;
-        for (int k = 0; k <= Math.min(31, enough); k++) {
-            long bits = frequencies != null ? riceBitsByFrequency(frequencies, k) : riceBits(values, k);
-            if (bits < bestBits) {
+        for (int k = highest; k >= 0; k--) {
+            long bits = bitsWith.applyAsLong(k);
+            if (bits <= bestBits) {
                 best = k;
                 bestBits = bits;
+            } else if (bits - (long) valueCount * k > bestBits) {
+                break; // a smaller parameter saves at most the k low bits of each value
             }
         }
         return best;
@@ -171,15 +181,12 @@ public final class PackedOutput {
 
     /** What was appended so far, zero bits filling the last byte. */
     public byte[] toByteArray() {
-        byte[] all = Arrays.copyOf(bytes, length + ((openBits + 7) >>> 3));
-        writeOpen(all, all.length);
-        return all;
-    }
-
-    /** Puts the open bits behind the full bytes, as far as to an index. */
-    private void writeOpen(byte[] target, int end) {
-        for (int i = length, shift = Long.SIZE - Byte.SIZE; i < end; i++, shift -= Byte.SIZE) {
-            target[i] = (byte) (open >>> shift);
+        int full = length * Long.BYTES;
+        byte[] all = new byte[full + ((openBits + 7) >>> 3)];
+        ByteBuffer.wrap(all).asLongBuffer().put(words, 0, length);
+        for (int i = full, shift = Long.SIZE - Byte.SIZE; i < all.length; i++, shift -= Byte.SIZE) {
+            all[i] = (byte) (open >>> shift);
         }
+        return all;
     }
 }

@@ -25,6 +25,29 @@ class RiceCodePropertyTest {
     }
 
     @Test
+    void skewedValuesGetTheShortestCodeAndAreReadBack() {
+        Random random = new Random(9);
+        for (int trial = 0; trial < 2_000; trial++) {
+            int maxBits = random.nextInt(1, 31);
+            int skew = random.nextInt(1, 40);
+            int[] values = random.doubles(random.nextInt(200))
+                    .mapToInt(share -> random.nextInt(2 << (int) (maxBits * Math.pow(share, skew))))
+                    .toArray();
+            byte[] packed = packed(values, PackedOutput.bestRiceParameter(values));
+
+            assertArrayEquals(values, new PackedInput(packed).riceAll(values.length), "trial " + trial);
+            assertTrue(
+                    IntStream.range(0, 32).allMatch(k -> packed.length <= packed(values, k).length), "trial " + trial);
+        }
+    }
+
+    private static byte[] packed(int[] values, int parameter) {
+        PackedOutput out = new PackedOutput();
+        out.riceAll(values, parameter);
+        return out.toByteArray();
+    }
+
+    @Test
     void theLargestNumbersOfBothSignsFollowEachOther() {
         int[] numbers = {RiceCode.MAX, -RiceCode.MAX, RiceCode.MAX, 0, -RiceCode.MAX};
         assertArrayEquals(numbers, readBack(numbers));

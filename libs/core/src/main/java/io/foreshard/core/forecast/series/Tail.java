@@ -135,8 +135,9 @@ final class Tail {
             throw new IllegalArgumentException("stored values lie on a grid of 2^" + exponent);
         }
         Tail tail = new Tail(reach, origin, exponent);
-        for (int index : RiceCode.read(in, tail.reach)) {
-            tail.push(origin + index * tail.grid);
+        int[] indexes = RiceCode.read(in, tail.reach);
+        for (int i = 0; i < indexes.length; i++) {
+            tail.values[i] = origin + Math.max(-RiceCode.MAX, Math.min(RiceCode.MAX, indexes[i])) * tail.grid;
         }
         return tail;
     }
