@@ -46,6 +46,7 @@ final class Customer {
     private long timerMillis;
     private int delayMillis;
     private boolean mapped;
+    private @Nullable Home commonHome;
 
     private Customer(String id, Store store, CustomerAgenda agenda) {
         this.id = id;
@@ -55,6 +56,7 @@ final class Customer {
         timerMillis = agenda.timerMillis();
         delayMillis = agenda.delayMillis();
         mapped = agenda.mapped();
+        commonHome = agenda.commonHome();
     }
 
     /** Flink's state of all customers. */
@@ -89,10 +91,13 @@ final class Customer {
         }
     }
 
-    /** The item's own entry, else its customer's, else the rule; most customers have none and cost nothing. */
+    /** The item's own entry, else its customer's, else the rule. For most customers, the agenda says which it is. */
     Home homeOf(ItemId item, DefaultRule rule) throws Exception {
         if (!mapped) {
             return rule.homeOf(item);
+        }
+        if (commonHome != null) {
+            return rule.isOfTables(item) ? rule.homeOf(item) : commonHome;
         }
         Optional<Home> own = MapCheck.home(store.itemEntries.get(item.itemId()));
         Optional<Home> found = own.isPresent() || rule.isOfTables(item) ? own : MapCheck.home(store.entry.value());
@@ -112,6 +117,8 @@ final class Customer {
         } else {
             store.entry.update(change);
         }
+        boolean holdsForAll = !ofItem && store.layout == StateLayout.SPLIT && store.itemEntries.isEmpty();
+        commonHome = holdsForAll ? MapCheck.home(change).orElse(null) : null;
         return true;
     }
 
@@ -258,7 +265,7 @@ final class Customer {
                 && store.layout == StateLayout.SPLIT) {
             dues = IndexedDueTimes.of(store.index, dues.all());
         }
-        CustomerAgenda agenda = new CustomerAgenda(timerMillis, delayMillis, mapped, dues.save());
+        CustomerAgenda agenda = new CustomerAgenda(timerMillis, delayMillis, mapped, commonHome, dues.save());
         if (agenda.equals(saved)) {
             return;
         }

@@ -1,6 +1,8 @@
 package io.foreshard.flink.analyzer;
 
 import io.foreshard.analysis.Due;
+import io.foreshard.core.Home;
+import io.foreshard.core.PartitionId;
 import io.foreshard.flink.wire.ValueCodec;
 import io.foreshard.flink.wire.ValueType;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is known of a customer without reading the items. Every access reads it, so its size is bounded. Immutable.
@@ -15,15 +18,21 @@ import org.apache.flink.core.memory.DataOutputView;
  * @param timerMillis what the customer's one timer is set for; {@link #NO_TIMER} if there is none
  * @param delayMillis how much later that timer fires; see {@link Stagger}
  * @param mapped whether the shard map has, or had, entries of the customer
+ * @param commonHome the home in the customer's entry, if no item has an entry of its own; null if the entries have to be read
  * @param items when each one is due
  */
-record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, StoredDues items) {
+record CustomerAgenda(
+        long timerMillis,
+        int delayMillis,
+        boolean mapped,
+        @Nullable Home commonHome,
+        StoredDues items) {
 
     static final long NO_TIMER = Long.MAX_VALUE;
     static final ValueType<CustomerAgenda> TYPE = ValueType.of(CustomerAgenda.class, new Codec());
 
     /** This is the agenda of a customer of which nothing is stored. */
-    static final CustomerAgenda EMPTY = new CustomerAgenda(NO_TIMER, 0, false, new DueList(Map.of()));
+    static final CustomerAgenda EMPTY = new CustomerAgenda(NO_TIMER, 0, false, null, new DueList(Map.of()));
 
     /** What the agenda holds of the customer's {@link DueTimes}. */
     sealed interface StoredDues {
@@ -62,14 +71,19 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, StoredD
         private static final int DELAYED = 2;
         private static final int EXPIRING = 4;
         private static final int INDEXED = 8;
+        private static final int COMMON_HOME = 16;
 
         @Override
         public void write(CustomerAgenda agenda, DataOutputView out) throws IOException {
             out.writeLong(~agenda.timerMillis);
             int flags = (agenda.mapped ? MAPPED : 0) | (agenda.delayMillis > 0 ? DELAYED : 0) | flagsOf(agenda.items);
-            out.writeByte(flags);
+            out.writeByte(flags | (agenda.commonHome != null ? COMMON_HOME : 0));
             if (agenda.delayMillis > 0) {
                 out.writeInt(agenda.delayMillis);
+            }
+            if (agenda.commonHome != null) {
+                out.writeUTF(agenda.commonHome.partition().name());
+                out.writeLong(agenda.commonHome.epoch());
             }
             if (agenda.items instanceof DueList listed) {
                 writeListed(listed, flags, out);
@@ -107,10 +121,11 @@ record CustomerAgenda(long timerMillis, int delayMillis, boolean mapped, StoredD
             long timer = stored < 0 ? ~stored : NO_TIMER;
             int flags = in.readByte();
             int delay = (flags & DELAYED) != 0 ? in.readInt() : 0;
+            Home home = (flags & COMMON_HOME) != 0 ? new Home(new PartitionId(in.readUTF()), in.readLong()) : null;
             StoredDues items = (flags & INDEXED) != 0
                     ? new IndexSummary(in.readInt(), in.readLong(), in.readLong())
                     : readListed(flags, in);
-            return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, items);
+            return new CustomerAgenda(timer, delay, (flags & MAPPED) != 0, home, items);
         }
 
         private static DueList readListed(int flags, DataInputView in) throws IOException {

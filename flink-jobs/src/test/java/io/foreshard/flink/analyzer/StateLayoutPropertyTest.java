@@ -13,7 +13,9 @@ import io.foreshard.schemas.AnomalyKind;
 import io.foreshard.schemas.QueryKind;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -28,6 +30,13 @@ class StateLayoutPropertyTest {
 
     private static final int HOURS = 240;
     private static final int HOURS_PER_START = 80;
+
+    /** The seed chooses which of these the last start changes. */
+    private static final List<Map<String, String>> CHANGED_SETTINGS = List.of(
+            Map.of("analyzer.window", "30m"),
+            Map.of("analyzer.historyWindows", "72"),
+            Map.of("analyzer.window", "2h"),
+            Map.of("analyzer.historyWindows", "200"));
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2})
@@ -78,6 +87,14 @@ class StateLayoutPropertyTest {
                 "only " + kinds);
     }
 
+    private static Map<String, String> settingsFrom(int hour, long seed) {
+        Map<String, String> settings = new HashMap<>(MixedTraffic.SETTINGS);
+        if (hour == HOURS - HOURS_PER_START) {
+            settings.putAll(CHANGED_SETTINGS.get(Math.floorMod(seed, CHANGED_SETTINGS.size())));
+        }
+        return settings;
+    }
+
     private static List<Object> run(long seed, Supplier<StateBackend> backend, StateLayout first, StateLayout later)
             throws Exception {
         MixedTraffic traffic = new MixedTraffic(seed);
@@ -86,7 +103,7 @@ class StateLayoutPropertyTest {
         try {
             for (int hour = 0; hour < HOURS; hour++) {
                 if (hour > 0 && hour % HOURS_PER_START == 0) {
-                    analysis = analysis.restart(MixedTraffic.SETTINGS, backend.get(), later);
+                    analysis = analysis.restart(settingsFrom(hour, seed), backend.get(), later);
                 }
                 traffic.sendHour(analysis, hour);
                 outputs.addAll(analysis.takeAll());
