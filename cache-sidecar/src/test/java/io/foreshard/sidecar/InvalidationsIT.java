@@ -120,7 +120,7 @@ class InvalidationsIT {
 
         // The two commands that are left out are those with which this test waits.
         long commands = calls(euCache, "(?!hgetall|type)[^:]+");
-        assertTrue(commands <= 2 * items, () -> euCache.info("commandstats"));
+        assertTrue(commands <= 2L * items, () -> euCache.info("commandstats"));
         assertEquals(Set.of(), euCache.keys("fsc:local*"));
         assertTrue(Long.parseLong(euCache.hget("fsc:#info", "bytes")) <= 128 << 10);
     }
