@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "results",
         description = {
             "Renews docs/design/benchmarks.md, docs/operations/topology.md and the README's results, and keeps each run's JSON in docs/results.",
-            "It takes about an hour, and needs the machine for itself."
+            "It takes about an hour and a half, and needs the machine for itself."
         })
 public final class ResultsBenchmark extends BenchmarkCommand {
 
