@@ -8,6 +8,8 @@
   <Loggers>
     <Logger name="io.foreshard" level="INFO"/>
     <Logger name="org.apache.kafka.clients.consumer.internals.ConsumerCoordinator" level="WARN"/>
+    <!-- As in the shipped programs: without a leader, the client of etcd warns of every retry. -->
+    <Logger name="io.etcd" level="ERROR"/>
     <!-- What became of a job after a failure; and nothing of what a local cluster cannot have -->
     <Logger name="org.apache.flink.runtime.executiongraph" level="INFO"/>
     <Logger name="org.apache.flink.client.cli.CliFrontend" level="ERROR"/>
