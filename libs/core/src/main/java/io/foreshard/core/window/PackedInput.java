@@ -1,6 +1,5 @@
 package io.foreshard.core.window;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -20,10 +19,8 @@ public final class PackedInput {
     public PackedInput(byte[] bytes) {
         length = bytes.length;
         words = new long[length / Long.BYTES + 2];
-        int whole = length / Long.BYTES;
-        ByteBuffer.wrap(bytes).asLongBuffer().get(words, 0, whole);
-        for (int i = whole * Long.BYTES; i < length; i++) {
-            words[whole] |= (bytes[i] & 0xffL) << (Long.SIZE - Byte.SIZE * (i % Long.BYTES + 1));
+        for (int i = 0; i < length; i++) {
+            words[i >>> 3] |= (bytes[i] & 0xffL) << PackedOutput.shiftOfByte(i);
         }
     }
 

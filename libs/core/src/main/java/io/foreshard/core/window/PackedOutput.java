@@ -1,6 +1,5 @@
 package io.foreshard.core.window;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.IntToLongFunction;
@@ -183,10 +182,14 @@ public final class PackedOutput {
     public byte[] toByteArray() {
         int full = length * Long.BYTES;
         byte[] all = new byte[full + ((openBits + 7) >>> 3)];
-        ByteBuffer.wrap(all).asLongBuffer().put(words, 0, length);
-        for (int i = full, shift = Long.SIZE - Byte.SIZE; i < all.length; i++, shift -= Byte.SIZE) {
-            all[i] = (byte) (open >>> shift);
+        for (int i = 0; i < all.length; i++) {
+            all[i] = (byte) ((i < full ? words[i >>> 3] : open) >>> shiftOfByte(i));
         }
         return all;
+    }
+
+    /** Returns where the byte with this index lies in its word, whose first byte is the highest. */
+    static int shiftOfByte(int index) {
+        return Long.SIZE - Byte.SIZE * ((index & 7) + 1);
     }
 }
