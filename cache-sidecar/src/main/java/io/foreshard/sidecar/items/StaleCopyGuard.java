@@ -96,7 +96,7 @@ final class StaleCopyGuard {
         return homes.isFar(home) ? dropOlder(key, stamp) : dropCopyOfFormerHome(key, home);
     }
 
-    /** An erased item may have lost its version, so no stamp tells which copies are older. */
+    /** An erased item may have lost its version, so no stamp shows which copies are older. */
     private CompletableFuture<Boolean> dropOlder(Key key, Stamp stamp) {
         if (stamp.version() == 0) {
             regional.discard(key);
