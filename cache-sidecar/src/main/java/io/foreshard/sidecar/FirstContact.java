@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.controlplane.shardmap.ShardMapReader;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.Region;
 import io.foreshard.core.Topology;
 import io.foreshard.core.store.PartitionStore;
@@ -19,6 +20,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,9 +44,6 @@ final class FirstContact {
 
     /** A login with TLS and SCRAM, the setup of its session, and the examination and initialization of the store take about this many. */
     private static final int ROUND_TRIPS = 25;
-
-    /** A region that has lost etcd has often lost the other regions too, and its own customers should not wait for those. */
-    private static final Duration PATIENCE_WHEN_CUT_OFF = Duration.ofSeconds(2);
 
     private FirstContact() {}
 
@@ -96,21 +96,32 @@ final class FirstContact {
         return RuleHandover.newestOpen(held);
     }
 
-    /** @param patience with those that do not answer */
-    static void initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration patience)
+    /**
+     * Returns the partitions that it has initialized.
+     *
+     * @param patience with those that do not answer
+     */
+    static Set<PartitionId> initialize(SidecarStores stores, DefaultRule rule, boolean etcdAnswers, Duration patience)
             throws InterruptedException {
-        if (etcdAnswers) {
-            all(
-                    stores.all().values(),
-                    patience,
-                    store -> stores.guard(store.id()).initialize(rule));
-            return;
-        }
-        all(stores.local().values(), patience, store -> store.initialize(rule));
-        List<AsyncPartitionStore> distant = stores.all().values().stream()
-                .filter(store -> !stores.local().containsKey(store.id()))
+        Set<PartitionId> initialized = ConcurrentHashMap.newKeySet();
+        all(etcdAnswers ? stores.all().values() : inReach(stores), patience, store -> {
+            if (etcdAnswers) {
+                stores.guard(store.id()).initialize(rule);
+            } else {
+                store.initialize(rule);
+            }
+            initialized.add(store.id());
+        });
+        return Set.copyOf(initialized);
+    }
+
+    /** A region that has lost etcd has often lost other regions too, and its own customers should not wait for those. Their pings have failed by now. */
+    private static List<AsyncPartitionStore> inReach(SidecarStores stores) {
+        return stores.all().values().stream()
+                .filter(store -> stores.local().isEmpty()
+                        || stores.local().containsKey(store.id())
+                        || !stores.reachability(store.id()).isSuspected())
                 .toList();
-        all(distant, stores.local().isEmpty() ? patience : PATIENCE_WHEN_CUT_OFF, store -> store.initialize(rule));
     }
 
     /** Runs the task for all stores in parallel, and logs the failures. */

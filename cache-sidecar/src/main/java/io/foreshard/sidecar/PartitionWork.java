@@ -1,6 +1,7 @@
 package io.foreshard.sidecar;
 
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.runtime.Backoff;
 import io.foreshard.runtime.Leadership;
@@ -9,6 +10,7 @@ import io.foreshard.sidecar.changes.ChangePublisher;
 import io.foreshard.sidecar.changes.PublishingPace;
 import io.foreshard.workflows.recovery.StoreGuard;
 import java.time.Duration;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,13 +25,16 @@ final class PartitionWork {
     private final StoreGuard guard;
     private final PartitionStore store;
     private final DefaultRule rule;
+    private final boolean wasReachedAtStart;
     private volatile boolean initialized;
     private long term;
 
-    PartitionWork(StoreGuard guard, DefaultRule rule) {
+    /** @param reachedAtStart are not initialized again, which would take the first requests' only connection for a dozen round trips */
+    PartitionWork(StoreGuard guard, DefaultRule rule, Set<PartitionId> reachedAtStart) {
         this.guard = guard;
         this.store = guard.store();
         this.rule = rule;
+        this.wasReachedAtStart = reachedAtStart.contains(store.id());
     }
 
     Task initializing() {
@@ -41,7 +46,9 @@ final class PartitionWork {
     private void initialize() {
         if (!initialized) {
             guard.serveDuringAudit();
-            guard.initialize(rule);
+            if (!wasReachedAtStart) {
+                guard.initialize(rule);
+            }
             initialized = true;
         }
     }

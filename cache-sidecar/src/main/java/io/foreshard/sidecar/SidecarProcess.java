@@ -172,7 +172,8 @@ final class SidecarProcess implements Service {
                 FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, patience);
         SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
-        FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);
+        Set<PartitionId> reached =
+                FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);
         var snapshots = new LocalSnapshots(partitions, new SnapshotWriter(etcd, configuration), supervisor);
         keyRules = new KeyRuleAgreement(
                 configuration,
@@ -212,7 +213,7 @@ final class SidecarProcess implements Service {
         listeners = resources.add(
                 new Listeners(configuration.sidecar(), own, plane, directory, this::info, metrics, loops, clock));
         PolicyFollower follower = followPolicies(policies, lease, snapshots);
-        publishChanges(map.rule().orElseThrow(), lease);
+        publishChanges(map.rule().orElseThrow(), reached, lease);
         // No cache is used until the policies are known, so the first clients would wait for every item.
         snapshots.awaitPolicies(
                 follower, policies, keyRules, etcdAnswers ? LocalSnapshots.PATIENCE_WITH_SERVERS : Duration.ZERO);
@@ -385,10 +386,10 @@ final class SidecarProcess implements Service {
     }
 
     /** Initializes every partition, and publishes the change logs of this region's partitions while this process is elected. */
-    private void publishChanges(DefaultRule rule, SessionLease lease) {
+    private void publishChanges(DefaultRule rule, Set<PartitionId> reached, SessionLease lease) {
         PublishingPace pace = PublishingPace.of(configuration.sidecar().stalenessBound());
         stores.forEach((id, store) -> {
-            PartitionWork work = new PartitionWork(partitions.guard(id), rule);
+            PartitionWork work = new PartitionWork(partitions.guard(id), rule, reached);
             supervisor.start(work.initializing());
             if (partitions.local().containsKey(id)) {
                 Election election = new Election(etcd, lease, work.publisherName(), name());
