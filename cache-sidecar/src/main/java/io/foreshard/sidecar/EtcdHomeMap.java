@@ -242,14 +242,6 @@ final class EtcdHomeMap implements HomeMap {
         }
     }
 
-    /** A copy can be older than a move, so it counts only if the alternative is a round trip to another region without the map. */
-    @Override
-    public void noteCopyFrom(ItemId item, Home source) {
-        if (!reader.staleness().isZero() && !nearby.contains(guess(item).partition())) {
-            noteRedirect(item, source);
-        }
-    }
-
     /** Without the map, each request for a lost home would first visit the default partition, and hold up its connection for that round trip. */
     private Home lostHomeOrGuess(ItemId item) {
         return Optional.ofNullable(redirects.getIfPresent(item))

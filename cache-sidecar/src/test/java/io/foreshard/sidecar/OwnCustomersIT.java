@@ -304,7 +304,6 @@ class OwnCustomersIT {
     @Order(9)
     void only_the_first_request_for_a_lost_home_visits_the_default_partition() throws Exception {
         Homes homes = sidecar.plane().homes();
-        plantOldCopy("gus:copied", EU_2);
         world.usStore.resume();
         euRedis.stop();
         SidecarWorld.await("that only eu-2 is down", SOON, () -> homes.isDown(EU_2) && !homes.isDown(US_1));
@@ -312,21 +311,6 @@ class OwnCustomersIT {
 
         world.usStore.pause();
         assertTimeout(Duration.ofSeconds(2), () -> assertError("UNAVAILABLE", client.call("GET", "gus:lost")));
-        try (RawConnection bounded = SidecarWorld.connect(sidecar)) {
-            assertTimeout(
-                    Duration.ofSeconds(2),
-                    () -> assertError("UNAVAILABLE", bounded.call("GET", "gus:copied")),
-                    "a copy spares the first visit too");
-        }
-    }
-
-    /** Writes an empty string of 1970 in the cache's format: token, epoch, version and age as text, then two times, the type and the home. */
-    private static void plantOldCopy(String key, PartitionId home) throws IOException {
-        String entry = "1C" + "0000000000000001".repeat(4) + "\0".repeat(16) + "\1\0"
-                + (char) home.name().length() + home.name();
-        try (RawConnection cache = new RawConnection(world.euCache.port())) {
-            assertEquals(OK, cache.call("SET", "fsc:" + key, entry));
-        }
     }
 
     private static void assertServed(RawConnection to) throws IOException {

@@ -53,7 +53,4 @@ public interface HomeMap {
 
     /** Takes the home that a store has named in a refusal. */
     default void noteRedirect(ItemId item, Home named) {}
-
-    /** Takes the home that a cached copy came from, although the copy itself may be too old to answer. */
-    default void noteCopyFrom(ItemId item, Home source) {}
 }

@@ -259,7 +259,6 @@ public final class ReadPath {
             then.accept(found);
         } else {
             lookup.isStanding = copy.keptUntilMillis() <= now;
-            homes.map().noteCopyFrom(lookup.key.item(), copy.home());
             regional.confirm(found, lookup.isDemand ? retainedUntilMillis(now) : 0, then);
         }
     }
