@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:Every executor, sidecar and table group obeys the change.",
+            "0:Every executor, sidecar and table group obeys the change, unless a warning names a store.",
             "1:An error.",
             "2:Wrong use.",
             "3:The change is stored, but those that are named have not confirmed it."
@@ -85,7 +85,7 @@ abstract class ChangeCommand extends DeploymentCommand {
         }
         left.snapshots()
                 .forEach(line -> err().println(
-                                "warning: a sidecar that starts without etcd and Kafka may go by earlier policies: "
+                                "warning: a sidecar that was started without etcd and Kafka may go by earlier policies: "
                                         + VisibleText.of(line)));
         return left.processes();
     }
