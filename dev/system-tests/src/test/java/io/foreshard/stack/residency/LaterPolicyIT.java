@@ -11,6 +11,7 @@ import io.foreshard.core.store.PartitionStore.ItemPage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,7 +44,8 @@ class LaterPolicyIT {
     @Test
     void stores_and_caches_of_a_forbidden_region_lose_everything_and_clients_lose_nothing() throws Exception {
         try (EtcdClient etcd = world.etcd()) {
-            int port = world.startSidecar("sidecar-1", "us-east");
+            // Only a sidecar without a cache of its own puts local items into the region's Redis.
+            int port = world.startSidecar("sidecar-1", "us-east", Map.of("sidecar.localCache", "0B"));
             world.startExecutor();
             AtomicLongArray written = new AtomicLongArray(ITEMS);
             try (Jedis client = TwoRegions.connect(port);

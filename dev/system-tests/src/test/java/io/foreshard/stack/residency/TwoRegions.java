@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.ForeshardConfiguration;
+import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.client.ConfiguredEtcd;
 import io.foreshard.controlplane.client.EtcdClient;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -111,8 +112,19 @@ final class TwoRegions implements AutoCloseable {
 
     /** Starts a sidecar and returns its port. */
     int startSidecar(String name, String region) throws Exception {
+        return startSidecar(name, region, Map.of());
+    }
+
+    /** @param options replace the defaults for this sidecar alone */
+    int startSidecar(String name, String region, Map<String, String> options) throws Exception {
         int port = opened(PortLease.take()).port();
-        start(name, "io.foreshard.sidecar.CacheSidecar", configuration(name, region, port), "--region", region);
+        Path file = configuration(name, region, port);
+        if (!options.isEmpty()) {
+            ConfigurationDocument document = ConfigurationDocument.read(file);
+            options.forEach(document::set);
+            document.write(file);
+        }
+        start(name, "io.foreshard.sidecar.CacheSidecar", file, "--region", region);
         await(name, () -> {
             try (Jedis sidecar = connect(port)) {
                 return sidecar.ping().equals("PONG");
