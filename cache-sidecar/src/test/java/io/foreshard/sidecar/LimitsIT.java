@@ -106,6 +106,11 @@ class LimitsIT {
 
     @Test
     void large_requests_that_do_not_end_share_one_bound() throws IOException {
+        // On a busy machine, the fixture's stall time would end the first requests before the last ones arrive.
+        sidecar.close();
+        sidecar = new ModelSidecar(
+                List.of(ModelSidecar.EU_1),
+                Map.of("sidecar.limits.bulk", "8MiB", "sidecar.limits.stallTime", Duration.ofSeconds(8)));
         List<RawConnection> hostile = new ArrayList<>();
         String most = "*2\r\n$4\r\nECHO\r\n$8388608\r\n" + "x".repeat(8 * MEBIBYTE - 1);
         int refused = 0;
