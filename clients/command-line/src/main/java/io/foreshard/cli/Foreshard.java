@@ -45,10 +45,8 @@ import picocli.CommandLine.Model.CommandSpec;
 @Command(
         name = "foreshard",
         mixinStandardHelpOptions = true,
-        description = "Sets up, inspects and controls a Foreshard deployment.")
-public final class Foreshard {
-
-    private static final List<Class<?>> COMMANDS = List.of(
+        description = "Sets up, inspects and controls a Foreshard deployment.",
+        subcommands = {
             Analyze.class,
             WhatIf.class,
             Checkup.Init.class,
@@ -77,7 +75,12 @@ public final class Foreshard {
             ReloadCommand.class,
             EpochsCommand.class,
             LedgerCommand.class,
-            TailCommand.class);
+            TailCommand.class
+        })
+public final class Foreshard {
+
+    private static final List<Class<?>> COMMANDS =
+            List.of(declarationOf(Foreshard.class).subcommands());
 
     private static final Set<String> HELP_AND_VERSION = Set.of("-h", "--help", "-V", "--version");
 
@@ -95,7 +98,7 @@ public final class Foreshard {
 
     /** For programs that need more than {@link #run}. */
     public static CommandLine commandLine() {
-        return withCommands(COMMANDS);
+        return configured(new CommandLine(new Foreshard()));
     }
 
     /** To find a command's options, picocli loads every class that its fields and methods name. So only the command that is called is built. */
@@ -126,8 +129,12 @@ public final class Foreshard {
     }
 
     private static CommandLine withCommands(List<?> commands) {
-        CommandLine root = new CommandLine(new Foreshard());
+        CommandLine root = new CommandLine(summaryOf(Foreshard.class).mixinStandardHelpOptions(true));
         commands.forEach(root::addSubcommand);
+        return configured(root);
+    }
+
+    private static CommandLine configured(CommandLine root) {
         return VersionProvider.on(CommandGroups.on(root))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.foreshard.cli.Foreshard;
 import io.foreshard.configuration.Endpoint;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.PartitionConfiguration;
@@ -46,12 +45,10 @@ class DockerComposeTest {
         for (ComposeFile.Service service : of("foreshard/services")) {
             Class<?> main = Class.forName(mainClass(service.command().get(0)));
             main.getMethod("main", String[].class);
-            CommandLine command = main == Foreshard.class
-                    ? Foreshard.commandLine()
-                    : new CommandLine(CommandLine.defaultFactory().create(main));
+            Object command = CommandLine.defaultFactory().create(main);
             List<String> arguments =
                     service.command().subList(1, service.command().size());
-            command.parseArgs(arguments.toArray(String[]::new));
+            new CommandLine(command).parseArgs(arguments.toArray(String[]::new));
             assertEquals(CONFIGURATION, service.option("--config"), service.name());
         }
     }
