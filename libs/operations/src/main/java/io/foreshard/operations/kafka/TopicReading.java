@@ -79,14 +79,13 @@ public final class TopicReading implements AutoCloseable {
      * @param limit how many of each Kafka partition at most, the latest ones
      */
     public void since(Instant begin, long limit, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
-        List<TopicPartition> partitions = partitions();
-        read(offsetsAt(partitions, begin).until(ends(partitions)).latest(limit), reader);
+        read(rangeSince(partitions(), begin).latest(limit), reader);
     }
 
     /** Passes on all existing records of the Kafka partition that holds this key. */
     public void partitionOf(byte[] key, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
         List<TopicPartition> one = List.of(partitionOf(key));
-        read(offsetsAt(one, Instant.EPOCH).until(ends(one)), reader);
+        read(rangeSince(one, Instant.EPOCH), reader);
     }
 
     /** Makes {@link #poll} pass on the records that are written from now on to the Kafka partition that holds this key. */
@@ -141,6 +140,12 @@ public final class TopicReading implements AutoCloseable {
     public Offsets ends(List<TopicPartition> partitions) {
         consumer.assign(partitions); // the consumer logs a warning for the end of every partition that it does not have
         return new Offsets(consumer.endOffsets(partitions));
+    }
+
+    /** Returns the existing records from a time on. The end is asked for first, since a record that arrives between the two questions may be older. */
+    public Offsets.Range rangeSince(List<TopicPartition> partitions, Instant begin) {
+        Offsets end = ends(partitions);
+        return offsetsAt(partitions, begin).notAfter(end).until(end);
     }
 
     /** Returns the offsets of the first records from this time on, or the end where there is none. */

@@ -2,7 +2,6 @@ package io.foreshard.operations.kafka;
 
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -27,9 +26,8 @@ public final class TopicTail {
      */
     public void readNew(
             TopicReading reading, Instant since, Runnable onGap, Consumer<ConsumerRecord<byte[], byte[]>> reader) {
-        List<TopicPartition> partitions = reading.partitions();
-        Offsets.Range unread =
-                reading.offsetsAt(partitions, since).notBefore(next).until(reading.ends(partitions));
+        Offsets.Range existing = reading.rangeSince(reading.partitions(), since);
+        Offsets.Range unread = existing.from().notBefore(next).until(existing.to());
         Offsets.Range latest = unread.latest(maxRecords);
         if (latest.size() < unread.size()) {
             onGap.run();

@@ -205,8 +205,7 @@ public record StatusSurvey(
     private Part deadLetters() {
         return servers.read(Topic.DEAD_LETTERS, reading -> {
             List<TopicPartition> partitions = reading.partitions();
-            Offsets.Range recent = reading.offsetsAt(partitions, Instant.now().minus(DEAD_LETTER_PERIOD))
-                    .until(reading.ends(partitions));
+            Offsets.Range recent = reading.rangeSince(partitions, Instant.now().minus(DEAD_LETTER_PERIOD));
             List<DeadLetter> latest = new ArrayList<>();
             reading.read(
                     recent.latest(MAX_DEAD_LETTERS_READ),

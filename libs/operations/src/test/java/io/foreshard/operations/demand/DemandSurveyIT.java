@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.configuration.Secret;
 import io.foreshard.configuration.document.ConfigurationDocument;
 import io.foreshard.controlplane.shardmap.ShardMap;
@@ -14,6 +15,7 @@ import io.foreshard.operations.Operations;
 import io.foreshard.operations.Samples;
 import io.foreshard.operations.Servers;
 import io.foreshard.operations.explain.Explanation;
+import io.foreshard.operations.kafka.TopicReading;
 import io.foreshard.operations.kafka.TopicView;
 import io.foreshard.runtime.Resources;
 import io.foreshard.schemas.QueryKind;
@@ -34,6 +36,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -119,6 +123,21 @@ class DemandSurveyIT {
         assertEquals(ago(200), list.latest().get(0).evidenceSince());
         assertNull(list.latest().get(1).evidenceSince());
         assertEquals(List.of(), customers(survey.anomalies(now.plus(Duration.ofDays(1)))));
+    }
+
+    @Test
+    void olderRecordsThatArriveDuringAReadStayOutsideItsPeriod() throws Exception {
+        CompletableFuture<Void> writing = CompletableFuture.runAsync(
+                () -> IntStream.range(0, 300).forEach(number -> topics.anomaly("ann", ago(HOUR))));
+        ForeshardConfiguration configuration = document().toConfiguration(Map.of());
+        try (TopicReading reading = new TopicReading(
+                configuration.kafka(), configuration.controlPlaneRegions().get(0), Topic.ACCESS_ANOMALIES)) {
+            do {
+                assertEquals(0, reading.rangeSince(reading.partitions(), now).size());
+            } while (!writing.isDone());
+        } finally {
+            writing.join();
+        }
     }
 
     @Test
