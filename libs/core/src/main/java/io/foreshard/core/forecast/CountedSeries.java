@@ -15,4 +15,7 @@ public sealed interface CountedSeries permits DemandSeries, OpenCounts {
 
     /** See {@link RegionHistory#lastActiveBefore}. */
     long lastActiveBefore(long window);
+
+    /** Forgets which window event time has reached, as packing does. */
+    void forgetEventTime();
 }

@@ -85,6 +85,11 @@ public final class DemandSeries implements CountedSeries {
         return next;
     }
 
+    @Override
+    public void forgetEventTime() {
+        present = Long.MIN_VALUE;
+    }
+
     /** How many windows were closed since the first access. */
     public long closedWindows() {
         return closedWindows;

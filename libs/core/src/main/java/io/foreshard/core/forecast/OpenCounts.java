@@ -54,6 +54,11 @@ public final class OpenCounts implements CountedSeries {
         return next;
     }
 
+    @Override
+    public void forgetEventTime() {
+        present = Long.MIN_VALUE;
+    }
+
     /** @throws IllegalArgumentException if the window is closed, since the models have to learn of such accesses */
     @Override
     public RegionHistory.Added add(long window, int reads, int writes) {

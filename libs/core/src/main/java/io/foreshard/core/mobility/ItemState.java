@@ -59,6 +59,12 @@ public final class ItemState {
         series.loadFrom(stored);
     }
 
+    /** Packed state does not know how far event time had come. State that stays in memory forgets it too, so that both give the same results for late logs. */
+    public void forgetEventTime() {
+        closedBefore = Long.MIN_VALUE;
+        series.counted().values().forEach(CountedSeries::forgetEventTime);
+    }
+
     /** The latest run, absent before the first access. */
     public Optional<Run> currentRun() {
         return runs.current();
