@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,147 +96,77 @@ public record PartitionOptions(
     }
 
     public PartitionOptions withCredentials(Optional<String> newUser, Optional<Secret> newPassword) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                newUser,
-                newPassword,
-                tls,
-                maximumConnections,
-                timeouts,
-                retryWindow,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> {
+            draft.user = newUser;
+            draft.password = newPassword;
+        });
     }
 
     public PartitionOptions withAddress(String newHost, int newPort, String newDatabase) {
-        return new PartitionOptions(
-                id,
-                kind,
-                newHost,
-                newPort,
-                newDatabase,
-                user,
-                password,
-                tls,
-                maximumConnections,
-                timeouts,
-                retryWindow,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> {
+            draft.host = newHost;
+            draft.port = newPort;
+            draft.database = newDatabase;
+        });
     }
 
     public PartitionOptions withTls(TlsConfiguration newTls) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                newTls,
-                maximumConnections,
-                timeouts,
-                retryWindow,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> draft.tls = newTls);
     }
 
     public PartitionOptions withMaximumConnections(int connections) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                tls,
-                connections,
-                timeouts,
-                retryWindow,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> draft.maximumConnections = connections);
     }
 
     public PartitionOptions withTimeouts(Timeouts newTimeouts) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                tls,
-                maximumConnections,
-                newTimeouts,
-                retryWindow,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> draft.timeouts = newTimeouts);
     }
 
     public PartitionOptions withRetryWindow(Duration window) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                tls,
-                maximumConnections,
-                timeouts,
-                window,
-                gate,
-                reachability,
-                idleConnections);
+        return with(draft -> draft.retryWindow = window);
     }
 
     public PartitionOptions withGate(StoreGate newGate) {
-        return new PartitionOptions(
-                id,
-                kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                tls,
-                maximumConnections,
-                timeouts,
-                retryWindow,
-                Optional.of(newGate),
-                reachability,
-                idleConnections);
+        return with(draft -> draft.gate = Optional.of(newGate));
     }
 
     public PartitionOptions withIdleConnections(IdleConnections kept) {
+        return with(draft -> draft.idleConnections = kept);
+    }
+
+    private PartitionOptions with(Consumer<OptionsDraft> change) {
+        OptionsDraft draft = new OptionsDraft();
+        change.accept(draft);
         return new PartitionOptions(
                 id,
                 kind,
-                host,
-                port,
-                database,
-                user,
-                password,
-                tls,
-                maximumConnections,
-                timeouts,
-                retryWindow,
-                gate,
+                draft.host,
+                draft.port,
+                draft.database,
+                draft.user,
+                draft.password,
+                draft.tls,
+                draft.maximumConnections,
+                draft.timeouts,
+                draft.retryWindow,
+                draft.gate,
                 reachability,
-                kept);
+                draft.idleConnections);
+    }
+
+    /** The components that a copy may change. */
+    private final class OptionsDraft {
+        String host = host();
+        int port = port();
+        String database = database();
+        Optional<String> user = user();
+        Optional<Secret> password = password();
+        TlsConfiguration tls = tls();
+        int maximumConnections = maximumConnections();
+        Timeouts timeouts = timeouts();
+        Duration retryWindow = retryWindow();
+        Optional<StoreGate> gate = gate();
+        IdleConnections idleConnections = idleConnections();
     }
 
     /** Returns the servers that {@code host} names: one, or a primary and its standbys. */
