@@ -1,6 +1,5 @@
 package io.foreshard.partitions.postgres;
 
-import com.zaxxer.hikari.HikariConfig;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.StorePing;
 import java.sql.Connection;
@@ -24,7 +23,7 @@ final class PostgresPing implements StorePing {
 
     private final PartitionOptions options;
     private final PostgresPool pool;
-    private final ProvenConnections connections;
+    private final PrimarySearch primary;
     private volatile @Nullable Connection connection;
     private volatile boolean closed;
 
@@ -34,9 +33,7 @@ final class PostgresPing implements StorePing {
     PostgresPing(PartitionOptions options, PostgresPool pool) {
         this.pool = pool;
         this.options = options;
-        HikariConfig configuration = PostgresSettings.configuration(options);
-        this.connections =
-                new ProvenConnections(options, configuration.getJdbcUrl(), configuration.getDataSourceProperties());
+        this.primary = new PrimarySearch(options);
     }
 
     @Override
@@ -70,7 +67,7 @@ final class PostgresPing implements StorePing {
         Connection open = connection;
         if (open == null) {
             String timeout = PostgresSettings.seconds(options.timeouts().connect());
-            open = connections.openWithoutProof(Map.of("ApplicationName", "foreshard-ping", "socketTimeout", timeout));
+            open = primary.connect(Map.of("ApplicationName", "foreshard-ping", "socketTimeout", timeout));
             connection = open;
             Statements.run(open, PostgresSettings.KEEP_ALIVE_SETTINGS);
         }

@@ -3,6 +3,7 @@ package io.foreshard.partitions.postgres;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.Secret;
@@ -21,6 +22,8 @@ import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -139,6 +142,10 @@ class PostgresPoolIT {
                 PostgresPool pair = new PostgresPool(
                         options("127.0.0.1:" + second.port() + ", 127.0.0.1", first.port(), "foreshard"))) {
             execute(pair, "CREATE TABLE written ()"); // a standby would refuse it
+            try (var ping = new PostgresPing(
+                    options("127.0.0.1:" + second.port() + ", 127.0.0.1", first.port(), "foreshard"), pool)) {
+                ping.send();
+            }
             first.kill();
             second.promote();
             Await.atMost(Duration.ofSeconds(20)).until("a write at the promoted server", () -> {
@@ -149,6 +156,26 @@ class PostgresPoolIT {
                     return false;
                 }
             });
+        }
+    }
+
+    /** Each host would take two seconds. The socket accepts connections and never answers. */
+    @Test
+    void a_ping_waits_for_all_silent_hosts_together() throws Exception {
+        var timeouts =
+                new PartitionOptions.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3));
+        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getByName("127.0.0.1"))) {
+            String hosts = ("127.0.0.1:" + silent.getLocalPort() + ",").repeat(12) + "127.0.0.1";
+            try (var lost = new PostgresPing(
+                            options(hosts, silent.getLocalPort(), "foreshard").withTimeouts(timeouts), pool);
+                    var lastWorks = new PostgresPing(options(hosts, server.port(), "foreshard"), pool)) {
+                assertTimeout(Duration.ofSeconds(15), () -> {
+                    assertEquals(
+                            Code.UNREACHABLE,
+                            assertThrows(StoreException.class, lost::send).code());
+                    lastWorks.send();
+                });
+            }
         }
     }
 
