@@ -45,8 +45,13 @@ public interface AsyncPartitionStore extends PartitionStore {
      */
     String changeMark();
 
-    /** As {@link #size}, for a caller that asks every few seconds: a store that has to count does so only after a change. The store is asked in any case. */
+    /** As {@link #size}, for a caller that asks every few seconds: a store that has to count does so only after a change, and up to a minute later. The store is asked in any case. */
     default Size recentSize() {
+        return size();
+    }
+
+    /** As {@link #size}, but no part of it comes from an earlier measurement. */
+    default Size measureSize() {
         return size();
     }
 

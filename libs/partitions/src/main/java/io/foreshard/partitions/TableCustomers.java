@@ -64,8 +64,11 @@ public interface TableCustomers {
     /** The installed groups that have a row of any customer here. */
     List<String> groupsWithRows();
 
-    /** An estimate of the bytes in the rows of all groups, which may be some seconds old. */
+    /** An estimate of the bytes in the rows of all groups, which may be about a minute old. */
     long bytes();
+
+    /** Makes that estimate anew, and fails if it cannot. */
+    long measureBytes();
 
     /** Takes the rows of customers who have left out of the application's tables. It deletes nothing, and several processes may call it at once. */
     void setOldCopiesAside();

@@ -9,9 +9,11 @@ import io.foreshard.controlplane.migrations.MigrationRecords;
 import io.foreshard.controlplane.migrations.ParkedRecords;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.ItemId;
+import io.foreshard.core.PartitionId;
 import io.foreshard.core.migration.StoredRecord;
 import io.foreshard.core.migration.Trigger;
 import io.foreshard.core.relocation.CapacityMoves;
+import io.foreshard.core.relocation.Targets;
 import io.foreshard.core.store.ItemValue;
 import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.PartitionStore.ItemPage;
@@ -25,6 +27,7 @@ import io.foreshard.runtime.DeferredFailure;
 import io.foreshard.runtime.LimitedLog;
 import io.foreshard.runtime.Ticker;
 import io.foreshard.runtime.VisibleText;
+import io.foreshard.workflows.residency.Relocations;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -47,7 +50,6 @@ final class Balancing {
     private static final String ID_PREFIX = Trigger.CAPACITY.idPrefix();
     private static final int PAGE = 1_000;
 
-    /** Longer than the sizes of the stores lag behind. */
     private static final Duration PAUSE = Duration.ofSeconds(20);
 
     private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofMinutes(2);
@@ -105,7 +107,30 @@ final class Balancing {
         if (awaited || awaitsOldCopies || !Membership.allSupport(etcd, ProtocolLevel.CUSTOMER_MOVES)) {
             return;
         }
-        CapacityMoves plan = plan();
+        Relocations measured = measureRegion();
+        if (measured.stateOf(partition).bytes() > partition.capacityBytes()) {
+            carryOut(plan(measured));
+        }
+    }
+
+    /** The probes' sizes may be from before the last round, both here and at its targets, so they only say when to look. */
+    private Relocations measureRegion() {
+        Relocations probed = destinations.relocations();
+        Map<PartitionId, Relocations.Space> measured = new HashMap<>();
+        destinations.stores().byPartition().forEach((id, other) -> {
+            boolean isNear =
+                    probed.configuration().partition(id).orElseThrow().region().equals(partition.region());
+            if (isNear && probed.spaceIn().apply(id).reachable()) {
+                measured.put(id, new Relocations.Space(true, other.measureSize().bytes()));
+            }
+        });
+        return new Relocations(
+                probed.configuration(),
+                probed.controls(),
+                id -> measured.getOrDefault(id, new Relocations.Space(false, 0)));
+    }
+
+    private void carryOut(CapacityMoves plan) throws InterruptedException {
         if (plan.customers().isEmpty()) {
             stuck.warn(
                     "{} is over its capacity, and no other partition of {} can take one of its customers",
@@ -134,10 +159,10 @@ final class Balancing {
                                 && record.sourceHome().partition().equals(partition.id()));
     }
 
-    private CapacityMoves plan() {
+    private CapacityMoves plan(Relocations measured) {
         CapacityMoves plan = new CapacityMoves(
-                destinations.relocations().stateOf(partition),
-                destinations.targets(),
+                measured.stateOf(partition),
+                new Targets(measured.chooser(), destinations.policies().of()),
                 destinations.configuration().controlGroup());
         String cursor = ItemPage.START;
         do {

@@ -60,7 +60,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     private final PostgresReads reads;
     private final PlainWrites writes;
     private final PostgresChangeMark changeMark;
-    private final LazyMeasurement<Size> recentItems;
+    private final LazyMeasurement<ItemCount> recentItems;
     private final PostgresCommands commands;
     private final RowItems rows;
     private final KnownRule rule;
@@ -84,7 +84,7 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         this.reads = new PostgresReads(options.id());
         this.writes = new PlainWrites(new PostgresWrites(options.id()), ticker);
         this.changeMark = new PostgresChangeMark(reads.clock());
-        this.recentItems = new LazyMeasurement<>(this::countItems, ticker);
+        this.recentItems = new LazyMeasurement<>(this::countItems, ItemCount::rows, ticker);
         this.commands = new PostgresCommands(options, pool, reads);
         this.rows = rows.apply(options, pool);
         this.rule = new KnownRule(options, () -> pool.read(PostgresSchema::rule));
@@ -321,12 +321,18 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
     @Override
     public Size size() {
         readClock();
-        return withRows(countItems());
+        return withRows(countItems().size());
     }
 
     @Override
     public Size recentSize() {
-        return withRows(recentItems.at(changeMark()));
+        return withRows(recentItems.at(changeMark()).size());
+    }
+
+    @Override
+    public Size measureSize() {
+        Size items = recentItems.measureNow().size();
+        return new Size(items.items(), items.bytes() + rows.customers().measureBytes());
     }
 
     @Override
@@ -334,10 +340,14 @@ public final class PostgresPartitionStore implements AsyncPartitionStore {
         return pool.read(changeMark::read);
     }
 
-    private Size countItems() {
+    /** @param rows includes those of deleted items, which a count reads too */
+    private record ItemCount(Size size, long rows) {}
+
+    private ItemCount countItems() {
         long estimate = pool.read(
                 connection -> Statements.one(connection, PostgresStatements.ROUGH_COUNT, row -> row.getLong(1)));
-        return count(estimate > COUNT_LIMIT ? PostgresStatements.SAMPLED_COUNT : PostgresStatements.EXACT_COUNT);
+        Size size = count(estimate > COUNT_LIMIT ? PostgresStatements.SAMPLED_COUNT : PostgresStatements.EXACT_COUNT);
+        return new ItemCount(size, Math.max(estimate, size.items()));
     }
 
     private Size withRows(Size items) {

@@ -61,6 +61,8 @@ final class GroupCustomers implements TableCustomers {
     /** Pages that are read of each table: 16 MiB, for an error of about two percent. */
     private static final int SAMPLED_PAGES = 2_000;
 
+    private static final int TYPICAL_ROW_BYTES = 100;
+
     private static final Duration MEASURE_EVERY = Duration.ofSeconds(10);
 
     private final PartitionId id;
@@ -75,7 +77,7 @@ final class GroupCustomers implements TableCustomers {
     GroupCustomers(PartitionId id, PostgresPool pool, OldCopies oldCopies, Ticker ticker) {
         this.ticker = ticker;
         this.measureAtNanos = ticker.nanos();
-        this.measurement = new LazyMeasurement<>(this::measure, ticker);
+        this.measurement = new LazyMeasurement<>(this::measure, size -> size / TYPICAL_ROW_BYTES, ticker);
         this.oldCopies = oldCopies;
         this.id = id;
         this.pool = pool;
@@ -220,6 +222,13 @@ final class GroupCustomers implements TableCustomers {
             }
         }
         return bytes;
+    }
+
+    @Override
+    public long measureBytes() {
+        long measured = hasFunctions() ? measurement.measureNow() : 0;
+        bytes = measured;
+        return measured;
     }
 
     private String changeMark() {

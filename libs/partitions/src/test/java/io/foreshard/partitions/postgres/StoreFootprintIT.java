@@ -169,12 +169,31 @@ class StoreFootprintIT {
         }
     }
 
+    @Test
+    void aBusyStoreIsCountedOncePerMinuteOrOnDemand() throws SQLException {
+        try (var store = open(databases.create("busy").withMaximumConnections(1), nanos::get)) {
+            fill(store);
+            assertEquals(ITEMS, store.recentSize().items());
+            long rows = statistic(store, ROWS);
+
+            for (int probe = 0; probe < 25; probe++) {
+                write(store, new ItemId("new" + probe, "item"), 1, put("v"));
+                nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+                assertEquals(ITEMS, store.recentSize().items());
+                assertTrue(statistic(store, ROWS) - rows < ITEMS);
+            }
+
+            assertEquals(ITEMS + 25, store.measureSize().items());
+            assertEquals(ITEMS + 25, store.recentSize().items());
+        }
+    }
+
     private long stampAndCount(PostgresPartitionStore store) {
         StoreProof proof = store.stamps().prove();
         assertTrue(store.stamps()
                 .write(proof, new StoreStamp("deployment", proof.epoch() + 1, Instant.now(), proof.server())));
         statistic(store, ROWS);
-        nanos.addAndGet(LazyMeasurement.SETTLING.toNanos());
+        nanos.addAndGet(LazyMeasurement.MAX_PAUSE.toNanos());
         return store.recentSize().items();
     }
 
