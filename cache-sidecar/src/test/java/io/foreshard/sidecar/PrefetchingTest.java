@@ -23,6 +23,7 @@ import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.PrefetchHint;
 import io.foreshard.servers.Await;
+import io.foreshard.sidecar.items.HomeMap;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lookup;
@@ -43,6 +44,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -81,13 +83,17 @@ class PrefetchingTest {
     }
 
     private Prefetcher prefetcher(Predicate<ItemId> allowed) {
+        return prefetcher(allowed, sidecar.map);
+    }
+
+    private Prefetcher prefetcher(Predicate<ItemId> allowed, HomeMap map) {
         Prefetcher made = new Prefetcher(
                 intake,
                 onRequest,
                 runs,
                 new PrefetchHomes(
                         sidecar.topology,
-                        sidecar.map,
+                        map,
                         sidecar.plane.homes(),
                         new Shadows(Map.of(), sidecar.map, key -> true, new SimpleMeterRegistry()),
                         allowed),
@@ -434,5 +440,23 @@ class PrefetchingTest {
         assertEquals(1, count("fetched.items"));
         assertEquals(0, count("late.items"));
         assertEquals(Tier.LOCAL_CACHE, read("traveller:c"));
+    }
+
+    /** The item has left by the time of that tick, so the look ahead shows in a fetch. */
+    @Test
+    void the_miss_of_a_local_item_is_taken_up_by_the_next_tick() {
+        HomeMap outdated = Reflection.newProxy(
+                HomeMap.class,
+                (proxy, method, arguments) -> method.getName().equals("known")
+                        ? Optional.of(new Home(ModelSidecar.EU_1, 1))
+                        : method.invoke(sidecar.map, arguments));
+        running.close();
+        prefetcher = prefetcher(item -> true, outdated);
+        write("c:a");
+        write("c:b");
+
+        prefetcher.missed(List.of(key("c:a")));
+
+        await("the other item", () -> isHeld("c:b"));
     }
 }

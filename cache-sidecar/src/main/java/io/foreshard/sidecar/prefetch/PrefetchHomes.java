@@ -46,6 +46,10 @@ public final class PrefetchHomes {
                 .thenCompose(home -> isFar(home) ? CompletableFuture.completedFuture(home) : map.refresh(item, 0));
     }
 
+    boolean isKnownToBeNear(Key key) {
+        return map.known(key.item()).filter(home -> !isFar(home)).isPresent();
+    }
+
     boolean isFar(Home home) {
         return homes.tierOf(home.partition()) != Tier.LOCAL_HOME;
     }

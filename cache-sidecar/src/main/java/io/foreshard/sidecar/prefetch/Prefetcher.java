@@ -82,6 +82,10 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     private final Set<PartitionId> busy = new HashSet<>();
     private final Set<PartitionId> yielding = new HashSet<>();
     private final BlockingQueue<Outcome> outcomes = new ArrayBlockingQueue<>(MAX_OUTCOMES);
+
+    /** Nothing is fetched for these, so they wait until the thread wakes up for another reason. */
+    private final BlockingQueue<List<Key>> localMisses = new ArrayBlockingQueue<>(MAX_MISSES_IN_WORK);
+
     private final AtomicInteger missesInWork = new AtomicInteger();
     private long expiredAtMillis;
     private volatile Runnable expectWork = () -> {};
@@ -161,6 +165,9 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
     /** What the same customers are likely to request next may be fetched in the same round trip. */
     @Override
     public void missed(List<Key> keys) {
+        if (keys.stream().allMatch(homes::isKnownToBeNear) && localMisses.offer(keys)) {
+            return;
+        }
         onMiss(() -> {
             keys.forEach(ledger::miss);
             // Earlier hits come first. If only some of a visit were learned, the next one would fetch its items in two
@@ -310,7 +317,17 @@ public final class Prefetcher implements ReadPath.MissListener, AutoCloseable {
         return hasWork;
     }
 
+    private void learnFromLocalMisses() {
+        List<List<Key>> taken = new ArrayList<>();
+        localMisses.drainTo(taken);
+        for (List<Key> keys : taken) {
+            keys.forEach(ledger::miss);
+            lookAhead(keys);
+        }
+    }
+
     private void countOutcomes() {
+        learnFromLocalMisses();
         List<Outcome> taken = new ArrayList<>();
         outcomes.drainTo(taken);
         for (Outcome outcome : taken) {

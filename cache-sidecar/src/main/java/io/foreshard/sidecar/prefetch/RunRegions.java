@@ -7,6 +7,7 @@ import io.foreshard.core.Region;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.topics.TopicHandler;
 import io.foreshard.sidecar.items.Key;
+import java.time.Duration;
 
 /** Which items were last requested in this region, by the runs that the analyzer publishes: whether an access begins a run. Thread-safe. */
 public final class RunRegions implements TopicHandler<AccessRun> {
@@ -15,10 +16,16 @@ public final class RunRegions implements TopicHandler<AccessRun> {
 
     private final Region region;
     private final Cache<Key, Boolean> here =
-            Caffeine.newBuilder().maximumSize(MAX_ITEMS).build();
+            Caffeine.newBuilder().maximumSize(MAX_ITEMS).executor(Runnable::run).build();
 
     public RunRegions(Region region) {
         this.region = region;
+    }
+
+    /** The runs only classify hits for a metric, so no request waits for them. */
+    @Override
+    public Duration gathering() {
+        return Duration.ofSeconds(1);
     }
 
     @Override

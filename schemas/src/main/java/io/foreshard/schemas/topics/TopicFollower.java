@@ -41,8 +41,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
     /** Kafka holds a fetch for this long unless a record arrives, so that a quiet topic costs next to nothing. */
     private static final Duration QUIET_FETCH = Duration.ofSeconds(2);
 
-    /** Once the follower is at the end, the next records gather for this long, because a fetch costs as much as hundreds of them. */
-    private static final Duration GATHERING = Duration.ofMillis(50);
+    private static final Duration CATCH_UP_POLL = Duration.ofMillis(50);
 
     private static final int MAX_RECORDS_PER_POLL = 500;
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
@@ -132,7 +131,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
         }
         boolean caughtUp = false;
         while (!own.isOver() && !hasGrown(consumer, partitions.size())) {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(caughtUp ? POLL : GATHERING);
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(caughtUp ? POLL : CATCH_UP_POLL);
             records.forEach(this::accept);
             if (!caughtUp
                     && ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue())) {
@@ -142,7 +141,7 @@ public final class TopicFollower<T extends SpecificRecord> implements Runnable {
             handler.polled();
             own.markConnected();
             if (caughtUp && !records.isEmpty() && records.count() < MAX_RECORDS_PER_POLL) {
-                own.rest(GATHERING);
+                own.rest(handler.gathering());
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.foreshard.schemas.topics;
 
+import java.time.Duration;
 import org.apache.avro.specific.SpecificRecord;
 
 /** What is done with the records of a topic. Called on one thread. */
@@ -19,4 +20,9 @@ public interface TopicHandler<T extends SpecificRecord> {
 
     /** Everything that has arrived so far has been handed over. */
     default void polled() {}
+
+    /** Once the follower is at the end, the next records gather for this long, because a fetch costs as much as hundreds of them. */
+    default Duration gathering() {
+        return Duration.ofMillis(50);
+    }
 }
