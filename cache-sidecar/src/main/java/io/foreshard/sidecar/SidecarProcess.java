@@ -197,7 +197,7 @@ final class SidecarProcess implements Service {
         Prefetching prefetching =
                 new Prefetching(configuration, region, policies, plane, homes, shadows, metrics, clock);
         ChangeFollower changes = messaging.followChanges(
-                new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written));
+                new ChangeFollower.Targets(watermarks, plane.local(), regional, prefetching::written, lease::isHeld));
         policies.listen(plane::purge);
         messaging.follow(Topic.MIGRATION_EVENTS, MigrationEvent.class, SHADOWS_LOOKBACK, shadows);
         prefetching.start(messaging, resources, supervisor);

@@ -41,6 +41,7 @@ class InvalidationsIT {
     private static final Resources RESOURCES = new Resources();
 
     private static SidecarWorld world;
+    private static SidecarProcess usSidecar;
     private static Jedis eu;
     private static Jedis us;
     private static Jedis euCache;
@@ -52,7 +53,8 @@ class InvalidationsIT {
         euCache = connect(world.euCache.port());
         usCache = connect(world.usCache.port());
         eu = connect(RESOURCES.add(sidecar(SidecarWorld.EU)).server().address().getPort());
-        us = connect(RESOURCES.add(sidecar(SidecarWorld.US)).server().address().getPort());
+        usSidecar = RESOURCES.add(sidecar(SidecarWorld.US));
+        us = connect(usSidecar.server().address().getPort());
         await("the first write", SOON, () -> reply(() -> eu.set("warm:up", "1")).equals("OK"));
         awaitKeeper(euCache);
         awaitKeeper(usCache);
@@ -244,5 +246,24 @@ class InvalidationsIT {
         }
         await("the new value", SOON, () -> reply(() -> us.get(key)).equals("new"));
         assertFalse(hasOldCopy(key));
+    }
+
+    /** This runs last, because the region is left without a keeper for a while. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void without_etcd_a_deleted_value_leaves_the_redis() throws Exception {
+        String key = keyWithOldCopy("dora%d:cart");
+        usCache.persist("fsc:" + key);
+        // The keeper fails from here on, so the deletion also falls into the time before the lease ends.
+        usCache.aclSetUser("default", "-hget");
+        eu.del(key);
+        awaitFollower(usSidecar);
+        world.etcd.pause();
+        try {
+            await("the invalidation", SOON, () -> !hasOldCopy(key));
+        } finally {
+            world.etcd.resume();
+            usCache.aclSetUser("default", "+hget");
+        }
     }
 }

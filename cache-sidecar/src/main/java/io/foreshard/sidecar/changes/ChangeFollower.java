@@ -1,11 +1,11 @@
 package io.foreshard.sidecar.changes;
 
 import io.foreshard.configuration.SidecarSettings;
-import io.foreshard.configuration.StaleBounds;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.access.Staleness;
 import io.foreshard.runtime.CurrentTask;
 import io.foreshard.runtime.Task;
+import io.foreshard.runtime.Ticker;
 import io.foreshard.schemas.codec.SchemaSource;
 import io.foreshard.schemas.topics.ConsumerLoop;
 import io.foreshard.schemas.topics.TopicFollower;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -48,17 +49,22 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private boolean hasTopicGrown;
     private final Map<String, String> senders = new HashMap<>();
     private final Targets targets;
-    private final StaleBounds staleBounds;
     private final InstantSource clock;
     private final ChangeReader reader;
-    private volatile boolean invalidatesForRegion;
+    private final RegionalInvalidations invalidations;
 
     /**
      * What it keeps up to date.
      *
      * @param written gets the items written
+     * @param holdsLease whether this process has a lease in etcd; otherwise it must assume that the region has no elected sidecar
      */
-    public record Targets(Watermarks watermarks, LocalCache local, RegionalCache regional, Consumer<Key> written) {}
+    public record Targets(
+            Watermarks watermarks,
+            LocalCache local,
+            RegionalCache regional,
+            Consumer<Key> written,
+            BooleanSupplier holdsLease) {}
 
     public ChangeFollower(
             Map<String, String> clientProperties,
@@ -68,7 +74,8 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
             SchemaSource schemas,
             InstantSource clock) {
         this.reader = new ChangeReader(schemas, Staleness.clockSkew(settings.stalenessBound()), clock);
-        this.staleBounds = settings.staleBounds();
+        this.invalidations = new RegionalInvalidations(
+                targets.regional(), settings.staleBounds(), targets.holdsLease(), Ticker.SYSTEM);
         this.loop = new ConsumerLoop(
                 new ConsumerLoop.Settings(
                         ChangeReader.consumerProperties(clientProperties),
@@ -83,8 +90,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
 
     /** Returns the task for a region without a keeper. It needs an election, whose winner drops the outdated copies from the region's Redis too. */
     public Task invalidatingForRegion(String name) {
-        return Task.every(name, ELECTION_LOOK, () -> invalidatesForRegion = true)
-                .otherwise(() -> invalidatesForRegion = false);
+        return Task.every(name, ELECTION_LOOK, invalidations::lead).otherwise(invalidations::resign);
     }
 
     /** Until the thread is interrupted. */
@@ -115,6 +121,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     private void acceptNext(KafkaConsumer<byte[], byte[]> consumer) {
         ConsumerRecords<byte[], byte[]> batch = consumer.poll(ChangeReader.QUIET_POLL);
         batch.forEach(this::accept);
+        invalidations.catchUp();
         if (!batch.isEmpty() && batch.count() < ChangeReader.BATCH) {
             LockSupport.parkNanos(GATHERING.toNanos());
         }
@@ -127,13 +134,7 @@ public final class ChangeFollower implements Runnable, ChangeReader.Follower {
     @Override
     public void changed(PartitionId home, RegionalCache.Logged change) {
         Key key = change.key();
-        if (invalidatesForRegion) {
-            targets.regional().invalidate(key, change.stamp(), change.closing());
-        }
-        // The floors keep this process from older copies in Redis, which only stale reads could serve beyond the bound.
-        if (staleBounds.isOn() && staleBounds.boundOf(key.item()).isPresent()) {
-            targets.regional().ensureApplied(change);
-        }
+        invalidations.accept(change);
         if (change.closing()) {
             targets.local().closing(key, change.stamp(), clock.millis());
             targets.regional().leaving(key);

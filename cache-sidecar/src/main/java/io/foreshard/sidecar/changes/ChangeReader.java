@@ -79,8 +79,7 @@ final class ChangeReader {
     void read(ConsumerRecord<byte[], byte[]> changed, int streams, Follower follower) {
         try {
             if (codec.tryDecode(changed.value()) instanceof Decoded.Value<ItemChange> decoded) {
-                var position = new RegionalCache.Position(changed.partition(), changed.offset(), changed.timestamp());
-                apply(decoded.value(), position, streams, follower);
+                apply(decoded.value(), changed.partition(), streams, follower);
                 return;
             }
         } catch (IllegalArgumentException e) {
@@ -90,8 +89,7 @@ final class ChangeReader {
         follower.followFrom(changed.partition(), latestMillis());
     }
 
-    private void apply(ItemChange change, RegionalCache.Position position, int streams, Follower follower) {
-        int stream = position.stream();
+    private void apply(ItemChange change, int stream, int streams, Follower follower) {
         String customer = change.getCustomerId();
         String item = change.getItemId();
         if (change.getKind() == ChangeKind.HEARTBEAT) {
@@ -104,8 +102,7 @@ final class ChangeReader {
                     new RegionalCache.Logged(
                             Key.of(new ItemId(customer, item)),
                             new Stamp(change.getEpoch(), change.getVersion()),
-                            change.getKind() == ChangeKind.FREEZE,
-                            position));
+                            change.getKind() == ChangeKind.FREEZE));
         }
     }
 

@@ -41,14 +41,8 @@ public interface RegionalCache extends AutoCloseable {
         return true;
     }
 
-    /** Names a record of {@code item-changes} by its Kafka partition, offset and timestamp. */
-    record Position(int stream, long offset, long timestampMillis) {}
-
     /** A change that this process has read in a change log. */
-    record Logged(Key key, Stamp stamp, boolean closing, Position position) {}
-
-    /** Makes sure that a change is applied even if the keeper does not do it, and that {@link #recall} never returns the copy from before it. */
-    default void ensureApplied(Logged change) {}
+    record Logged(Key key, Stamp stamp, boolean closing) {}
 
     /** Notes that an item's home is about to change. */
     default void leaving(Key key) {}

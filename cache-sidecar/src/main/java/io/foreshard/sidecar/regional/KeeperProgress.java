@@ -1,7 +1,6 @@
 package io.foreshard.sidecar.regional;
 
 import io.foreshard.core.PartitionId;
-import io.foreshard.sidecar.items.RegionalCache;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -56,20 +55,9 @@ public final class KeeperProgress {
         set("until/" + log(partition, stream), Long.toString(untilMillis));
     }
 
-    /** Returns the field for the last record of a stream that was applied. Its value begins with the record's offset and timestamp. */
+    /** Returns the field for the last record of a stream that was applied. */
     public static String latestIn(int stream) {
         return "latest/" + stream;
-    }
-
-    /** The offset alone proves nothing, because the keeper may have skipped a gap, or have stopped in a topic that was since created anew. */
-    boolean hasApplied(RegionalCache.Position change) {
-        String[] latest = get(latestIn(change.stream())).orElse("").split(" ", -1);
-        return latest.length > 1
-                && Long.parseLong(latest[0]) >= change.offset()
-                && Long.parseLong(latest[1]) >= change.timestampMillis()
-                && get("since/" + change.stream())
-                        .filter(since -> Long.parseLong(since) <= change.timestampMillis())
-                        .isPresent();
     }
 
     Map<String, String> takeUnsaved() {

@@ -10,7 +10,6 @@ import io.foreshard.core.prefetch.StandingRule;
 import io.foreshard.core.store.Bytes;
 import io.foreshard.partitions.redis.StaleReadCounts;
 import io.foreshard.runtime.Callbacks;
-import io.foreshard.runtime.Ticker;
 import io.foreshard.sidecar.items.ItemCopy;
 import io.foreshard.sidecar.items.Key;
 import io.foreshard.sidecar.items.Lane;
@@ -80,8 +79,7 @@ public final class RedisRegionalCache implements RegionalCache {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final Allowance minorUses = new Allowance(MINOR_USES_PER_SECOND);
     private final MissedInvalidations missed;
-    private final UnappliedChanges unapplied =
-            new UnappliedChanges(change -> invalidate(change.key(), change.stamp(), change.closing()), Ticker.SYSTEM);
+
     private final AtomicLong uncountedStaleReads = new AtomicLong();
     private volatile @Nullable StandingIndex standing;
 
@@ -92,7 +90,7 @@ public final class RedisRegionalCache implements RegionalCache {
 
         record Usage(Use use) implements Change {}
 
-        /** Sends the local uses that have gathered, and looks at the keeper's progress. */
+        /** Sends the local uses that have gathered. */
         record CatchUp() implements Change {}
 
         /** Completes with whether Redis has taken all earlier invalidations. */
@@ -183,11 +181,6 @@ public final class RedisRegionalCache implements RegionalCache {
     }
 
     @Override
-    public void ensureApplied(Logged change) {
-        unapplied.add(change);
-    }
-
-    @Override
     public boolean wouldKeep(ItemCopy copy) {
         StandingIndex index = standing;
         return index != null && index.rule().fits(copy.size());
@@ -221,7 +214,6 @@ public final class RedisRegionalCache implements RegionalCache {
     public CompletableFuture<Optional<ItemCopy>> recall(Key key) {
         StandingIndex index = standing;
         RegionalReads any = reads.get(Math.floorMod(key.hashCode(), reads.size()));
-        unapplied.applyThoseOf(key);
         return barrier()
                 .thenCompose(passed -> passed && index != null
                         ? any.recall(key, index.recalling(key))
@@ -248,7 +240,7 @@ public final class RedisRegionalCache implements RegionalCache {
     public void catchUp() {
         StandingIndex index = standing;
         boolean hasUses = index != null && index.localUses().hasUnsent();
-        if (hasUses || !unapplied.isEmpty() || !missed.isEmpty() || uncountedStaleReads.get() > 0) {
+        if (hasUses || !missed.isEmpty() || uncountedStaleReads.get() > 0) {
             boolean unused = change(new Change.CatchUp());
         }
     }
@@ -294,7 +286,7 @@ public final class RedisRegionalCache implements RegionalCache {
         boolean isComplete = missed.repeat(this::invalidateAll, this::recordLoss);
         reportStaleReads();
         if (all.contains(new Change.CatchUp())) {
-            catchUpWithIndex();
+            noteLocalUses();
         }
         only(Change.Barrier.class, all).forEach(barrier -> barrier.passed().complete(isComplete));
         List<Change.Filling> fillings = only(Change.Filling.class, all);
@@ -307,18 +299,14 @@ public final class RedisRegionalCache implements RegionalCache {
         return all.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    private void catchUpWithIndex() {
+    private void noteLocalUses() {
         StandingIndex index = standing;
         if (index == null) {
             return;
         }
         try {
-            if (!unapplied.isEmpty()) {
-                unapplied.settle(index.progress());
-            }
             index.noteLocalUses();
         } catch (IOException e) {
-            unapplied.applyAll();
             metrics.dropped.increment();
             LOG.debug("the index of standing copies cannot be used: {}", e.getMessage());
         }
@@ -461,7 +449,6 @@ public final class RedisRegionalCache implements RegionalCache {
     @Override
     public void close() {
         // The next sidecar must not find copies whose changes have arrived here.
-        unapplied.applyAll();
         catchUp();
         var unused = flush().join();
         reads.forEach(own -> own.loop().execute(own::close));

@@ -40,7 +40,11 @@ class ChangeFollowerTest {
             Map.of("bootstrap.servers", "127.0.0.1:1"),
             "item-changes",
             new ChangeFollower.Targets(
-                    watermarks, new LocalCache(0, new Floors(4, 0), key -> true), RegionalCache.NONE, key -> {}),
+                    watermarks,
+                    new LocalCache(0, new Floors(4, 0), key -> true),
+                    RegionalCache.NONE,
+                    key -> {},
+                    () -> true),
             SettingRecords.defaults(SidecarSettings.class),
             SchemaSource.NONE,
             InstantSource.fixed(Instant.ofEpochMilli(NOW)));

@@ -210,15 +210,6 @@ class RecallIT {
     }
 
     @Test
-    void a_sidecar_that_has_read_a_change_applies_it_before_it_recalls_the_copy() {
-        Key changed = fill("anna");
-        one.ensureApplied(
-                new RegionalCache.Logged(changed, new Stamp(1, 2), false, new RegionalCache.Position(0, 1, readAt)));
-
-        assertEquals(Optional.empty(), one.recall(changed).join());
-    }
-
-    @Test
     void an_item_that_leaves_before_its_use_is_noted_becomes_due() {
         Await.atMost(SOON).until("a due item", () -> {
             one.used(new RegionalCache.Use(cartOf("anna"), false, true));
