@@ -1,34 +1,59 @@
 """Foreshard's middleware for Django. docs/guides/existing-applications.md explains it and its setting FORESHARD."""
 
+from __future__ import annotations
+
+import contextlib
 import contextvars
+import copy
+import io
 import json
+import logging
 import re
+import tempfile
+import time
+from typing import Any, Callable, Iterable, Iterator
 from urllib.parse import quote, unquote
 
 from django.apps import apps
 from django.conf import settings
-from django.core.exceptions import PermissionDenied
-from django.db import DatabaseError, connection, transaction
+from django.core.exceptions import PermissionDenied, SuspiciousOperation
+from django.db import Error, close_old_connections, connection, transaction
+from django.db.models import Model
 from django.db.models.signals import pre_save
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
+from django.http.multipartparser import MultiPartParser, MultiPartParserError
+from django.utils.module_loading import import_string
 
 MAX_VALUE = 256
-new_customer = contextvars.ContextVar("foreshard_new_customer", default=None)
+MAX_BODY_BYTES = 1 << 32
+BLOCK_BYTES = 1 << 16
+DEFAULT_HOLD_SECONDS = 300
+HOME_CHECK_SECONDS = 1
+REFUSALS = ("FS001", "FS002", "40001")
+IMPOSSIBLE_CUSTOMER = "22P02"
+
+logger = logging.getLogger("foreshard")
+new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
 
 
 class Middleware:
-    def __init__(self, get_response):
+    """Names the customer to the proxy in a request's first pass, and holds the customer during the second."""
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
-        self.options = settings.FORESHARD
+        self.options: dict[str, Any] = settings.FORESHARD
         self.model = apps.get_model(self.options.get("model", settings.AUTH_USER_MODEL))
+        function = self.options.get("customer", lambda request: None)
+        self.find_customer: Callable[[HttpRequest], object] = import_string(function) if isinstance(function, str) else function
         pre_save.connect(give_drawn_id, sender=self.model)
 
-    def __call__(self, request):
+    def __call__(self, request: HttpRequest) -> HttpResponse:
         signs_up = request.method == "POST" and re.search(self.options.get("sign_up", "(?!)"), request.path)
         if "Foreshard-Found" in request.headers:
-            return self.serve(request, unquote(request.headers.get("Foreshard-Customer", "")), signs_up)
+            customer = unquote(request.headers.get("Foreshard-Customer", ""))
+            return self.serve(request, customer, drawn_id=customer if signs_up else "")
 
-        customer = getattr(request, "session", {}).get(self.options.get("session_key", "_auth_user_id"))
+        customer = self.customer_of(request)
         question = self.look_up(request)
         named = request.headers.get("Foreshard-Named")
         if named == "false" and (signs_up or customer or question):
@@ -36,38 +61,54 @@ class Middleware:
                 question.update({"Customer": self.draw_id(), "Sign-Up": "true"})
             elif customer:
                 question["Customer"] = customer
-            return answer(421, question)
+            return answer(request, 421, question)
         if named == "true" and (signs_up or question):
-            return answer(503)  # The sidecar has not answered, and an unknown home is no unknown value.
-        return self.serve(request, customer, False)
+            return answer(request, 503)  # The sidecar has not answered, and an unknown home is no unknown value.
+        return self.serve(request, customer, drawn_id="")
 
-    def serve(self, request, customer, signs_up):
-        """Runs the request in one transaction, during which the customer cannot move."""
-        if not customer:
+    def customer_of(self, request: HttpRequest) -> str:
+        customer = self.find_customer(request)
+        if customer in (None, "") and hasattr(request, "session"):
+            # A read of the request's own session would add "Vary: Cookie" to every answer.
+            customer = copy.copy(request.session).get(self.options.get("session_key", "_auth_user_id"))
+        return "" if customer is None else str(customer)
+
+    def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
+        if not customer or "\0" in customer:
             return self.get_response(request)
+        try:
+            hold = Hold(self.options["group"], customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
+        except Error as error:
+            if sql_state(error) in REFUSALS:
+                return answer(request, 421)
+            if sql_state(error) == IMPOSSIBLE_CUSTOMER:
+                return self.get_response(request)
+            raise
+        return self.serve_held(request, hold, drawn_id)
+
+    def serve_held(self, request: HttpRequest, hold: Hold, drawn_id: str) -> HttpResponse:
+        token = new_customer.set(drawn_id)
+        try:
+            response = self.serve_atomically(request) if self.options.get("atomic") else self.get_response(request)
+        except BaseException:
+            hold.release()
+            raise
+        finally:
+            new_customer.reset(token)
+        hold.release_after(request, response)
+        return response
+
+    def serve_atomically(self, request: HttpRequest) -> HttpResponse:
         with transaction.atomic():
-            try:
-                with connection.cursor() as cursor:
-                    cursor.execute("SELECT foreshard_tables.enter(%s, %s)", [self.options["group"], str(customer)])
-            except DatabaseError as error:
-                if getattr(getattr(error.__cause__, "diag", None), "sqlstate", None) not in ("FS001", "FS002", "40001"):
-                    raise
-                transaction.set_rollback(True)
-                return answer(421)
-            token = new_customer.set(customer if signs_up else "")
-            try:
-                response = self.get_response(request)
-            finally:
-                new_customer.reset(token)
+            response = self.get_response(request)
             if response.status_code >= 500:
                 transaction.set_rollback(True)
             else:
                 # If the view has swallowed an error of the database, this fails, where a commit would roll back in silence.
-                with connection.cursor() as cursor:
-                    cursor.execute("SELECT")
-            return response
+                select("1")
+        return response
 
-    def look_up(self, request):
+    def look_up(self, request: HttpRequest) -> dict[str, str]:
         for rule in self.options.get("look_ups", []):
             path = re.search(rule.get("path", ""), request.path)
             if not path:
@@ -80,16 +121,81 @@ class Middleware:
                 return {"Look-Up": rule["column"], "Value": value.strip()}
         return {}
 
-    def draw_id(self):
+    def draw_id(self) -> str:
         meta = self.model._meta
         if meta.pk.has_default():
-            return meta.pk.get_default()
-        with connection.cursor() as cursor:
-            cursor.execute("SELECT nextval(pg_get_serial_sequence(%s, %s))", [connection.ops.quote_name(meta.db_table), meta.pk.column])
-            return cursor.fetchone()[0]
+            return str(meta.pk.get_default())
+        return str(select("nextval(pg_get_serial_sequence(%s, %s))", connection.ops.quote_name(meta.db_table), meta.pk.column))
 
 
-def give_drawn_id(sender, instance, **_):
+class Hold:
+    """Keeps a customer from moving. It needs no transaction and no connection meanwhile, so both stay the application's."""
+
+    def __init__(self, group: str, customer: str, seconds: int) -> None:
+        self.group = group
+        self.customer = customer
+        self.id = select("foreshard_tables.hold(%s, %s, %s)", group, customer, seconds)
+
+    def release_after(self, request: HttpRequest, response: HttpResponse) -> None:
+        """A streamed body and the callbacks of a response belong to the request. An event stream has no end to wait for."""
+        is_wsgi = "wsgi.input" in request.META
+        if response.streaming and response.get("Content-Type", "").startswith("text/event-stream"):
+            self.release()
+            if is_wsgi and not getattr(response, "is_async", False):
+                response.streaming_content = self.while_at_home(response.streaming_content)
+        elif getattr(response.close, "__func__", None) is not HttpResponse.close:
+            response.close = in_order(response.close, self.release, close_old_connections)
+        elif is_wsgi:
+            # Django calls this even if an outer middleware replaces the response, and before it closes the connection.
+            request.close = in_order(request.close, self.release)
+        elif response.streaming or response._resource_closers:
+            response._resource_closers.append(self.release)
+        else:
+            self.release()  # Under ASGI, nothing closes the response of a client that has hung up.
+
+    def while_at_home(self, events: Iterable[bytes]) -> Iterator[bytes]:
+        """Ends an event stream whose customer has left, so that the client connects again and reaches the new home."""
+        checked = time.monotonic()
+        for event in events:
+            yield event
+            if time.monotonic() - checked >= HOME_CHECK_SECONDS:
+                if not select("foreshard_tables.is_home(%s, %s::text)", self.group, self.customer):
+                    return
+                checked = time.monotonic()
+
+    def release(self) -> None:
+        """The request's work is done, so a failure is only logged. The hold then expires."""
+        hold_id, self.id = self.id, None
+        if hold_id is None:
+            return
+        try:
+            select("foreshard_tables.release_hold(%s)", hold_id)
+        except Error as error:
+            logger.warning("Foreshard could not release a hold: %s", error)
+
+
+def in_order(*steps: Callable[[], object]) -> Callable[[], None]:
+    """Returns a function that takes all steps, even if one fails."""
+
+    def run() -> None:
+        with contextlib.ExitStack() as stack:
+            for step in reversed(steps):
+                stack.callback(step)
+
+    return run
+
+
+def select(expression: str, *parameters: object) -> object:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT " + expression, parameters)
+        return cursor.fetchone()[0]
+
+
+def sql_state(error: Exception) -> object:
+    return getattr(getattr(error.__cause__, "diag", None), "sqlstate", None)
+
+
+def give_drawn_id(sender: type[Model], instance: Model, **_: object) -> None:
     """Gives a new customer the id under which it has signed up. Any other, such as an invited user, may exist in another region already."""
     customer = new_customer.get()
     if customer is None or not instance._state.adding:
@@ -99,19 +205,54 @@ def give_drawn_id(sender, instance, **_):
     instance.pk = sender._meta.pk.to_python(customer)
 
 
-def field(request, name):
-    """Returns a field of a JSON body, a form or the query."""
-    if request.content_type != "multipart/form-data":
-        try:
+def field(request: HttpRequest, name: str) -> object:
+    """Returns a field of a JSON body, a form or the query. What a malformed or oversized body means is for the view to decide."""
+    with contextlib.suppress(SuspiciousOperation, MultiPartParserError):
+        if request.content_type == "multipart/form-data":
+            return multipart_field(request, name) or request.GET.get(name)
+        with contextlib.suppress(ValueError, LookupError, TypeError, RecursionError):
             return json.loads(request.body)[name]
-        except (ValueError, LookupError, TypeError):
+        return copy.copy(request).POST.get(name, request.GET.get(name))
+    return request.GET.get(name)
+
+
+def multipart_field(request: HttpRequest, name: str) -> object:
+    """Parses a copy of the body, so that the view can still read the raw body or choose its own upload handlers."""
+    if request._read_started:
+        return request.POST.get(name)
+    if int(request.META.get("CONTENT_LENGTH") or 0) > MAX_BODY_BYTES:
+        return None
+    body = tempfile.SpooledTemporaryFile(settings.FILE_UPLOAD_MAX_MEMORY_SIZE, dir=settings.FILE_UPLOAD_TEMP_DIR)
+    for block in blocks(request._stream):
+        body.write(block)
+    body.seek(0)
+    request._stream = body
+    request.close = in_order(request.close, body.close)
+    try:
+        return MultiPartParser(request.META, body, [], request.encoding).parse()[0].get(name)
+    finally:
+        body.seek(0)
+
+
+def blocks(stream: io.BufferedIOBase) -> Iterator[bytes]:
+    size = 0
+    while size < MAX_BODY_BYTES and (block := stream.read(BLOCK_BYTES)):
+        size += len(block)
+        yield block
+
+
+def discard_body(request: HttpRequest) -> None:
+    """A server resets a connection with an unread body, and the proxy then loses the answer. Django itself takes a chunked body for empty."""
+    stream = request.META["wsgi.input"] if request.META.get("wsgi.input_terminated") else request
+    with contextlib.suppress(OSError):  # The proxy has hung up, and needs no answer.
+        for _ in blocks(stream):
             pass
-    return request.POST.get(name, request.GET.get(name))
 
 
-def answer(status, question=None):
+def answer(request: HttpRequest, status: int, question: dict[str, str] | None = None) -> HttpResponse:
+    discard_body(request)
     response = HttpResponse(status=status)
     response._has_been_logged = status == 421  # It is for the proxy, and Django would log it as a client's mistake.
     for name, value in (question or {}).items():
-        response["Foreshard-" + name] = quote(str(value), safe="", errors="replace")
+        response["Foreshard-" + name] = quote(value, safe="", errors="replace")
     return response

@@ -74,6 +74,7 @@ final class Scripts {
         return Stream.of(
                         "policies",
                         "fence",
+                        "holds",
                         "catalog",
                         "meaning",
                         "lenience",

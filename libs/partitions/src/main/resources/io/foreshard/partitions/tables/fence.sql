@@ -218,11 +218,19 @@ BEGIN
 END
 $$;
 
--- Waits for the transactions that have entered for a customer, and keeps new ones out. The customer's writers wait behind this, so it gives up early.
+-- Waits for the requests and transactions that have entered for a customer, and keeps new ones out. The customer's writers wait behind this, so it gives up early.
 CREATE OR REPLACE FUNCTION foreshard_tables.drain(p_customer text) RETURNS void LANGUAGE plpgsql SET lock_timeout = '250ms' AS $$
+DECLARE
+    v_held_until timestamptz;
 BEGIN
+    v_held_until := foreshard_tables.drain_holds(p_customer);
+    IF v_held_until IS NOT NULL THEN
+        RAISE lock_not_available USING MESSAGE = format('customer %s is held by a request of the application; try again when that has ended, '
+            'or after %s if its process was killed', p_customer, date_trunc('second', v_held_until));
+    END IF;
     PERFORM pg_advisory_xact_lock(1179861074, foreshard_tables.slot(p_customer));
 EXCEPTION WHEN lock_not_available THEN
+    IF v_held_until IS NOT NULL THEN RAISE; END IF;
     RAISE lock_not_available USING MESSAGE = format(
         'the move of customer %s waits for an open transaction of %s, which has entered for this customer or for another one that shares its lock; '
         'end that transaction, or move the customer later', p_customer, coalesce((

@@ -45,13 +45,13 @@ BEGIN
 END
 $$;
 
--- Default privileges decide nothing here. Everybody may call enter(), is_home() and the functions that run with the caller's own rights; the other functions that
+-- Default privileges decide nothing here. Everybody may call enter(), is_home(), those of holds.sql and the functions that run with the caller's own rights; the other functions that
 -- run with the owner's rights are for the role that migrations use.
 CREATE OR REPLACE FUNCTION foreshard_tables.grant_rights(p_mover text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_function record;
 BEGIN
-    FOR v_function IN SELECT oid::regprocedure AS id, NOT prosecdef OR proname IN ('enter', 'is_home') AS is_open FROM pg_proc
+    FOR v_function IN SELECT oid::regprocedure AS id, NOT prosecdef OR proname IN ('enter', 'is_home', 'hold', 'release_hold', 'holds_of') AS is_open FROM pg_proc
         WHERE pronamespace = 'foreshard_tables'::regnamespace AND proname !~ '^guard_.+_([0-9]+(_parent)?|truncate)$'
     LOOP
         EXECUTE format(CASE WHEN v_function.is_open THEN 'GRANT EXECUTE ON FUNCTION %s TO PUBLIC'

@@ -64,7 +64,8 @@ BEGIN
     FOR v_look IN 0 .. p_millis / 20 LOOP
         v_entered := ARRAY(SELECT l.virtualtransaction FROM pg_catalog.pg_locks l
             WHERE l.locktype = 'advisory' AND l.classid = 1179861074 AND l.objid = foreshard_tables.slot(p_customer) AND l.objsubid = 2
-                AND l.database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()));
+                AND l.database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())
+            UNION ALL SELECT foreshard_tables.holds_of(p_customer)::text);
         v_first := coalesce(v_first, v_entered);
         IF cardinality(v_entered) = 0 OR v_look = 5 AND NOT v_entered && v_first THEN
             RETURN true;

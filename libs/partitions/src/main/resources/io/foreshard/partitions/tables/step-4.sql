@@ -1,4 +1,15 @@
--- This step only creates a table, so it waits for no transaction of the application.
+-- This step only creates tables, so it waits for no transaction of the application.
+
+-- The requests that hold their customers; holds.sql explains them. The table is unlogged, so that no request waits for a disk or a standby because of it.
+CREATE UNLOGGED TABLE IF NOT EXISTS foreshard_tables.request_hold (
+    id            uuid PRIMARY KEY,
+    customer_hash bigint NOT NULL,
+    expires       timestamptz NOT NULL
+) WITH (vacuum_truncate = off);
+
+DO $$ BEGIN
+    EXECUTE format('ALTER TABLE foreshard_tables.request_hold OWNER TO %s', (SELECT relowner::regrole FROM pg_class WHERE oid = 'foreshard_tables.table_group'::regclass));
+END $$;
 
 -- The placement policies of table_group, arranged so that a transaction finds its customer's without reading those of all others; policies.sql keeps it
 -- current. A row with the place 0 has the decision for one customer. Those after it have a pattern for LIKE, and the first that matches decides.

@@ -1,13 +1,17 @@
 package io.foreshard.partitions.tables;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.servers.Await;
 import io.foreshard.servers.ChildProcess;
 import io.foreshard.servers.HealthCheck;
 import io.foreshard.servers.HealthChecks;
+import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
+import io.foreshard.servers.TemporaryFolder;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,14 +20,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -33,23 +39,41 @@ class MiddlewareIT {
     private static final String NAMED = "Foreshard-Named";
     private static final String FOUND = "Foreshard-Found";
     private static final String CUSTOMER = "Foreshard-Customer";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final TwoRegions regions = new TwoRegions();
-    private int port;
+    private final PortLease lease = PortLease.take();
+    private final TemporaryFolder folder = TemporaryFolder.create("middleware-it");
+
+    enum Framework {
+        DJANGO("/usr/bin/python3", "python3", "shop.py"),
+        RAILS("/usr/bin/ruby", "ruby", "shop.rb"),
+        EXPRESS("node", "nodejs", "shop.js");
+
+        final String interpreter;
+        final String debianPackage;
+        final String shop;
+
+        Framework(String interpreter, String debianPackage, String shop) {
+            this.interpreter = interpreter;
+            this.debianPackage = debianPackage;
+            this.shop = shop;
+        }
+    }
 
     MiddlewareIT() throws SQLException {}
 
     @AfterAll
     void stop() throws SQLException {
         regions.close();
+        lease.close();
+        folder.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"/usr/bin/python3, python3, shop.py", "/usr/bin/ruby, ruby, shop.rb", "node, nodejs, shop.js"})
-    void namesEntersAndSignsUp(String interpreter, String debianPackage, String shop, @TempDir Path folder)
-            throws Exception {
+    @BeforeEach
+    void createUsers() throws Exception {
         new SchemaCase(regions).run("""
                 users
                 --! group id users
@@ -58,10 +82,83 @@ class MiddlewareIT {
                 --! sequences
                 --! install
                 """);
-        try (PortLease lease = PortLease.take();
-                ChildProcess process = start(interpreter, debianPackage, shop, folder, lease.port())) {
-            HealthCheck answers = () -> HealthChecks.status(port, "/") == 200;
-            answers.await(shop, process, Duration.ofMinutes(2));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRequestHoldsItsCustomerToItsEndBehindAPoolerOfTransactions(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (PgBouncerServer pooler = PgBouncerServer.start(
+                        folder.resolve("pooler-" + framework), regions.server(TwoRegions.A), "app");
+                ChildProcess process = start(framework, pooler.port(), PgBouncerServer.TRANSACTIONS, Map.of())) {
+            awaitStart(process);
+            assertEquals(200, post("/", FOUND, "true", CUSTOMER, "no-number").statusCode());
+            for (String moment : List.of("during", "stream", "afterwards")) {
+                Path gate = sendToTheGate(moment);
+                assertThatTheMoveIsRefused();
+                Files.delete(gate);
+                awaitNoHolds();
+            }
+            assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
+            assertEquals("3", regions.run(TwoRegions.B, "SELECT visits FROM users"));
+        }
+    }
+
+    @Test
+    void detachedWorkThatAMoveOvertakesDoesNotEndNode() throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7)");
+        try (ChildProcess process =
+                start(Framework.EXPRESS, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+            awaitStart(process);
+            Path gate = sendToTheGate("detached");
+            awaitNoHolds();
+            assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
+            Files.delete(gate);
+            Await.atMost(PATIENCE)
+                    .until("the warning", () -> Files.readString(process.log()).contains("Foreshard refused a query"));
+            assertEquals(200, post("/", NAMED, "false").statusCode());
+        }
+    }
+
+    @Test
+    void aHoldThatNobodyReleasesExpires() throws Exception {
+        regions.run(TwoRegions.A, "INSERT INTO users (id) VALUES (7); SELECT foreshard_tables.hold('g', '007', 300)");
+        assertThatTheMoveIsRefused();
+        regions.run(TwoRegions.A, "UPDATE foreshard_tables.request_hold SET expires = expires - interval '300 s'");
+        assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
+    }
+
+    /** The request waits until the returned file is deleted, and then writes. */
+    private Path sendToTheGate(String moment) {
+        var unused = http.sendAsync(
+                request("/gated/" + moment, FOUND, "true", CUSTOMER, "7"), HttpResponse.BodyHandlers.discarding());
+        Path gate = folder.resolve("waiting");
+        Await.atMost(PATIENCE).until("the gate " + moment, () -> Files.exists(gate));
+        return gate;
+    }
+
+    /** Every move begins its freeze with this call. A whole move would also wait seconds for a lull. */
+    private void assertThatTheMoveIsRefused() {
+        SQLException refusal =
+                assertThrows(SQLException.class, () -> regions.run(TwoRegions.A, "SELECT foreshard_tables.drain('7')"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("is held by a request"), refusal::toString);
+    }
+
+    private void awaitNoHolds() {
+        Await.atMost(PATIENCE)
+                .until(
+                        "the release",
+                        () -> "0"
+                                .equals(regions.run(
+                                        TwoRegions.A, "SELECT count(*) FROM foreshard_tables.request_hold")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void namesSignsUpAndRunsAtomicRequests(Framework framework) throws Exception {
+        try (ChildProcess process =
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
+            awaitStart(process);
             assertThatValuesAreHandedToTheProxy();
 
             HttpResponse<String> question = post("/users", NAMED, "false");
@@ -73,7 +170,7 @@ class MiddlewareIT {
                     id + " ann+1@example.org",
                     regions.run(TwoRegions.A, "SELECT string_agg(id || ' ' || email, ',') FROM users"));
             assertThatARequestIsDoneWholeOrNotAtAll(
-                    id, header(created, "Set-Cookie").split(";", 2)[0], !interpreter.equals("node"));
+                    id, header(created, "Set-Cookie").split(";", 2)[0], framework != Framework.EXPRESS);
         }
     }
 
@@ -100,6 +197,7 @@ class MiddlewareIT {
             var unused = post("/invite", routed);
             assertEquals("1", regions.run(TwoRegions.A, "SELECT count(*) FROM users"));
         }
+        awaitNoHolds();
         Move move = regions.move(id, TwoRegions.B);
         assertEquals(Optional.empty(), move.copy().or(move::prepare));
         assertEquals(421, post("/visit", routed).statusCode());
@@ -108,46 +206,52 @@ class MiddlewareIT {
         assertEquals("2", regions.run(TwoRegions.B, "SELECT visits FROM users"));
     }
 
-    private ChildProcess start(String interpreter, String debianPackage, String shop, Path folder, int ownPort)
+    private ChildProcess start(Framework framework, int databasePort, String database, Map<String, String> options)
             throws Exception {
-        port = ownPort;
-        Files.writeString(folder.resolve(shop), Scripts.resource("middleware/" + shop));
-        if (interpreter.equals("node")) {
+        Files.writeString(folder.resolve(framework.shop), Scripts.resource("middleware/" + framework.shop));
+        Files.deleteIfExists(folder.resolve("waiting"));
+        if (framework == Framework.EXPRESS && !Files.exists(folder.resolve("node_modules"))) {
             Files.writeString(folder.resolve("package.json"), Scripts.resource("middleware/package.json"));
-            Process npm = new ProcessBuilder(
-                            "npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefer-offline")
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            String said = new String(npm.getInputStream().readAllBytes(), UTF_8);
-            assertEquals(0, npm.waitFor(), said);
+            List<String> npm = List.of(
+                    Programs.require("npm", "npm").toString(),
+                    "install",
+                    "--no-audit",
+                    "--no-fund",
+                    "--ignore-scripts",
+                    "--prefer-offline");
+            ChildProcess.run(
+                    ChildProcess.Spec.of("npm", npm, folder.path(), folder.resolve("npm.log")), Duration.ofMinutes(8));
         }
         List<String> command = List.of(
-                Programs.require(interpreter, debianPackage).toString(),
-                shop,
-                Integer.toString(port),
-                Integer.toString(regions.server(TwoRegions.A).port()));
-        return ChildProcess.start(ChildProcess.Spec.of(shop, command, folder, folder.resolve("log"))
-                .withEnvironment(Map.of(
-                        "PYTHONPATH",
-                        MIDDLEWARE,
-                        "PYTHONDONTWRITEBYTECODE",
-                        "1",
-                        "RUBYLIB",
-                        MIDDLEWARE,
-                        "NODE_PATH",
-                        MIDDLEWARE)));
+                Programs.require(framework.interpreter, framework.debianPackage).toString(),
+                framework.shop,
+                Integer.toString(lease.port()),
+                Integer.toString(databasePort),
+                database);
+        Map<String, String> environment = new HashMap<>(options);
+        environment.put("PYTHONDONTWRITEBYTECODE", "1");
+        List.of("PYTHONPATH", "RUBYLIB", "NODE_PATH").forEach(name -> environment.put(name, MIDDLEWARE));
+        return ChildProcess.start(
+                ChildProcess.Spec.of(framework.shop, command, folder.path(), folder.resolve(framework + ".log"))
+                        .withEnvironment(environment));
+    }
+
+    private void awaitStart(ChildProcess process) throws Exception {
+        HealthCheck answers = () -> HealthChecks.status(lease.port(), "/") == 200;
+        answers.await("the shop", process, PATIENCE);
     }
 
     private HttpResponse<String> post(String path, String... headers) throws Exception {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .headers(headers)
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .timeout(Duration.ofMinutes(1))
-                        .POST(HttpRequest.BodyPublishers.ofString("email=ann%2B1%40example.org"))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return http.send(request(path, headers), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private HttpRequest request(String path, String... headers) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + lease.port() + path))
+                .headers(headers)
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .timeout(PATIENCE)
+                .POST(HttpRequest.BodyPublishers.ofString("email=ann%2B1%40example.org"))
+                .build();
     }
 
     private static String lookUp(HttpResponse<String> answer) {

@@ -9,7 +9,7 @@ GRANT INSERT ON notes, marks TO writer;
 --! install
 --! a
 SET ROLE writer; SELECT foreshard_tables.enter('g', '2'); INSERT INTO notes VALUES (1, 10); INSERT INTO marks VALUES (10);
---! expect a enter is_home
+--! expect a enter hold holds_of is_home release_hold
 SELECT string_agg(proname, ' ' ORDER BY proname) FROM pg_proc WHERE pronamespace = 'foreshard_tables'::regnamespace AND prosecdef AND has_function_privilege('writer', oid, 'EXECUTE');
 --! refused a 42501
 SET ROLE writer; SELECT foreshard_tables.touch('g', '1', 1, '{10}');

@@ -1,14 +1,22 @@
-// The application of MiddlewareIT in Express. Its arguments are its own port and that of PostgreSQL.
+// The application of MiddlewareIT in Express. Its arguments are its own port, that of PostgreSQL, and the database.
+const fs = require('node:fs');
+const { setTimeout: pause } = require('node:timers/promises');
 const express = require('express');
 const { Pool } = require('pg');
 const foreshard = require('foreshard');
 
-const pool = new Pool({ host: '127.0.0.1', port: process.argv[3], database: 'foreshard', user: 'app' });
+const pool = new Pool({ host: '127.0.0.1', port: process.argv[3], database: process.argv[4], user: 'app', max: 1 });
 const lookUps = [
   { column: 'users.email', path: /^\/users$/, field: 'email' },
   { column: 'users.token', path: /^\/by\/(.+)/ },
   { column: 'users.token', header: 'Authorization' },
 ];
+
+async function visitBehindTheGate(req) {
+  fs.writeFileSync('waiting', '');
+  while (fs.existsSync('waiting')) await pause(10);
+  await req.db.query('UPDATE users SET visits = visits + 1');
+}
 
 express()
   .use(express.urlencoded({ extended: false }))
@@ -16,7 +24,17 @@ express()
     req.session = { userId: req.get('Cookie')?.split('=')[1] };
     next();
   })
-  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps }))
+  .use(foreshard({ pool, group: 'g', sequence: 'users_id_seq', signUp: /^\/users$/, lookUps, atomic: Boolean(process.env.ATOMIC) }))
+  .post('/gated/detached', (req, res) => {
+    res.end();
+    visitBehindTheGate(req);
+  })
+  .use('/gated/:moment', async (req, res) => {
+    if (req.params.moment === 'afterwards') res.end();
+    if (req.params.moment === 'stream') res.write('ok');
+    await visitBehindTheGate(req);
+    res.end();
+  })
   .use(async (req, res) => {
     if (req.path === '/users') {
       await req.db.query('INSERT INTO users (id, email) VALUES ($1, $2)', [req.customer, req.body.email]);
