@@ -53,7 +53,7 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
  * ends in {@code redis} is a Redis, and one that ends in {@code pg} has a PostgreSQL server of its own; the others are databases of one PostgreSQL server. Services run in processes of their own. For one thread.
  */
 @SuppressWarnings("try") // a test that is interrupted while it stops its servers ends all the same
-final class ShopDeployment implements AutoCloseable {
+public final class ShopDeployment implements AutoCloseable {
 
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -78,10 +78,10 @@ final class ShopDeployment implements AutoCloseable {
     private int starts;
 
     /** What a command printed, and its exit code. */
-    record Outcome(int code, String text) {}
+    public record Outcome(int code, String text) {}
 
     /** The group {@code shop}, with one table {@code accounts}, is adopted in the first partition. */
-    ShopDeployment(String... names) throws IOException {
+    public ShopDeployment(String... names) throws IOException {
         add(names);
         run("adopt", "shop", "--partition", names[0]);
     }
@@ -127,7 +127,7 @@ final class ShopDeployment implements AutoCloseable {
         return ownServers.getOrDefault(partition, postgres);
     }
 
-    PostgresServer postgresOf(String partition) {
+    public PostgresServer postgresOf(String partition) {
         return (PostgresServer) server(partition);
     }
 
@@ -136,7 +136,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     /** Returns a path in the deployment's folder. */
-    Path path(String name) {
+    public Path path(String name) {
         return folder.resolve(name);
     }
 
@@ -154,7 +154,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     /** Sets an option until the partitions or caches change. */
-    void set(String option, Object value) throws IOException {
+    public void set(String option, Object value) throws IOException {
         ConfigurationDocument.read(file).set(option, value).write(file);
     }
 
@@ -212,7 +212,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     /** Starts the executor and the sidecars of these regions with the present configuration, after those that run have stopped. */
-    void restart(String... regions) throws Exception {
+    public void restart(String... regions) throws Exception {
         services.values().forEach(ChildProcess::close);
         services.clear();
         start("executor", "io.foreshard.executor.MigrationExecutor", "--id", "executor-" + starts);
@@ -246,7 +246,7 @@ final class ShopDeployment implements AutoCloseable {
         services.put(name, opened(ChildProcess.start(ChildProcess.Spec.of(name, command, folder.path(), log))));
     }
 
-    int port(String region) {
+    public int port(String region) {
         return requireNonNull(sidecarPorts.get(region));
     }
 
@@ -272,7 +272,7 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     /** Runs SQL in a partition, past the data source, and returns the first column of its result. */
-    List<String> sql(String partition, String sql) {
+    public List<String> sql(String partition, String sql) {
         try (Connection connection = connectToPartition(partition)) {
             return sql(connection, sql);
         } catch (SQLException e) {
@@ -317,13 +317,13 @@ final class ShopDeployment implements AutoCloseable {
     }
 
     /** Runs a subcommand of {@code foreshard}, which must succeed. */
-    String run(String... arguments) {
+    public String run(String... arguments) {
         Outcome outcome = attempt(arguments);
         assertEquals(0, outcome.code(), () -> List.of(arguments) + ": " + outcome.text() + logs());
         return outcome.text();
     }
 
-    Outcome attempt(String... arguments) {
+    public Outcome attempt(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--config", file.toString()));
         StringWriter out = new StringWriter();

@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.stack.sites;
+
+import org.jspecify.annotations.NullMarked;
