@@ -13,6 +13,7 @@ import io.foreshard.benchmarks.results.ResultsBenchmark;
 import io.foreshard.benchmarks.shift.ShiftBenchmark;
 import io.foreshard.benchmarks.sidecar.SidecarBenchmark;
 import io.foreshard.benchmarks.sidecar.StrictBenchmark;
+import io.foreshard.benchmarks.tables.BulkBenchmark;
 import io.foreshard.benchmarks.tables.PauseBenchmark;
 import io.foreshard.benchmarks.tables.TablesBenchmark;
 import io.foreshard.stack.report.CommandLines;
@@ -48,7 +49,8 @@ import picocli.CommandLine.Spec;
             SidecarBenchmark.class,
             SidecarSoak.class,
             StrictBenchmark.class,
-            TablesBenchmark.class
+            TablesBenchmark.class,
+            BulkBenchmark.class
         })
 public final class Benchmarks implements Runnable {
 

@@ -53,6 +53,7 @@ record PublishedRun(String name, String command) {
                 bench("pause-spread", "pause --etcd-per-region"),
                 new PublishedRun("game-day", "scripts/chaos --game-day --out OUT"),
                 bench("tables", "tables --rows 1000,20000 --moves 10"),
+                bench("bulk", "bulk"),
                 bench("migration", "migration --moves-per-second 0"),
                 bench("sidecar", "sidecar --groups local,redis --short --rounds 3 --keys 20000 --requests 50000"),
                 bench("strict", "strict"),

@@ -3,8 +3,11 @@ package io.foreshard.benchmarks.tables;
 import io.foreshard.configuration.GroupedTable;
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreCommand;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
 import io.foreshard.partitions.tables.TableGroupInstallation;
@@ -25,6 +28,8 @@ final class Shop implements AutoCloseable {
 
     static final String GROUP = "shop";
     static final int PURCHASE_ROWS = 4;
+    static final PostgresOptions SERVER =
+            PostgresOptions.durable().with("shared_buffers", "256MB").with("max_wal_size", "4GB");
 
     private static final int COUNT_TIMEOUT_SECONDS = 600;
 
@@ -57,18 +62,22 @@ final class Shop implements AutoCloseable {
 
     /** @param home where all customers are */
     Shop(PartitionId id, Path folder, List<PartitionId> partitions, PartitionId home) throws SQLException {
+        this(id, PostgresServer.start(folder.resolve(id.name()), SERVER), SCHEMA, partitions, home);
+    }
+
+    /** Closing the shop stops the server. The schema creates the three tables, with any further columns. */
+    Shop(PartitionId id, PostgresServer server, String schema, List<PartitionId> partitions, PartitionId home)
+            throws SQLException {
         this.id = id;
-        this.server = PostgresServer.start(
-                folder.resolve(id.name()),
-                PostgresOptions.durable().with("shared_buffers", "256MB").with("max_wal_size", "4GB"));
+        this.server = server;
         PartitionOptions options = PartitionOptions.of(
                         id, PartitionOptions.Kind.POSTGRES, "127.0.0.1", server.port(), server.database())
                 .withCredentials(Optional.of(server.user()), Optional.empty());
-        execute(SCHEMA);
+        execute(schema);
         try (TableGroupInstallation installation = new TableGroupInstallation(options, TABLES, server.user())) {
             installation.install(Optional.of(home));
         }
-        execute("CREATE SCHEMA plain; SET search_path = plain; " + SCHEMA);
+        execute("CREATE SCHEMA plain; SET search_path = plain; " + schema);
         this.store = PartitionStores.open(options);
         store.initialize(new DefaultRule(partitions, 1).withTableGroups(Map.of(GROUP, home)));
     }
@@ -79,6 +88,14 @@ final class Shop implements AutoCloseable {
 
     PartitionStore store() {
         return store;
+    }
+
+    CommandOutcome obey(ItemId item, StoreCommand command) {
+        CommandOutcome outcome = store.execute(item, command);
+        if (!outcome.done()) {
+            throw new IllegalStateException(id + " refuses " + command + " of " + item + ": " + outcome.why());
+        }
+        return outcome;
     }
 
     Connection connect() throws SQLException {
@@ -107,8 +124,8 @@ final class Shop implements AutoCloseable {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             statement.setQueryTimeout(COUNT_TIMEOUT_SECONDS);
-            ResultSet row = statement.executeQuery("SELECT count(DISTINCT id) + count(order_id) FROM orders"
-                    + " LEFT JOIN order_lines ON order_id = id WHERE customer_id = " + customer);
+            ResultSet row = statement.executeQuery("SELECT count(DISTINCT orders.id) + count(order_id) FROM orders"
+                    + " LEFT JOIN order_lines ON order_id = orders.id WHERE customer_id = " + customer);
             row.next();
             return row.getLong(1);
         }

@@ -6,7 +6,6 @@ import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.store.CommandOutcome;
 import io.foreshard.core.store.Fence;
-import io.foreshard.core.store.StoreCommand;
 import io.foreshard.core.store.StoreCommand.Activate;
 import io.foreshard.core.store.StoreCommand.DeleteReleased;
 import io.foreshard.core.store.StoreCommand.Drop;
@@ -224,27 +223,19 @@ public final class TablesBenchmark extends BenchmarkCommand {
         try {
             var copy = source.store().inspect(item).snapshot().orElseThrow();
             long start = System.nanoTime();
-            done(target, item, new InstallShadow(fence, copy, 1));
+            target.obey(item, new InstallShadow(fence, copy, 1));
             copySeconds = (System.nanoTime() - start) / 1e9;
-            CommandOutcome frozen = done(source, item, new Freeze(fence));
-            done(target, item, new Prepare(fence, frozen.finalCopy().orElseThrow()));
+            CommandOutcome frozen = source.obey(item, new Freeze(fence));
+            target.obey(item, new Prepare(fence, frozen.finalCopy().orElseThrow()));
         } catch (StoreException busy) {
             log("  given up: %s", String.valueOf(busy.getMessage()));
-            done(source, item, new Thaw(fence));
-            done(target, item, new Drop(fence));
+            source.obey(item, new Thaw(fence));
+            target.obey(item, new Drop(fence));
             return false;
         }
-        done(target, item, new Activate(fence));
-        done(source, item, new Release(fence, target.id()));
-        done(source, item, new DeleteReleased(fence));
+        target.obey(item, new Activate(fence));
+        source.obey(item, new Release(fence, target.id()));
+        source.obey(item, new DeleteReleased(fence));
         return true;
-    }
-
-    private static CommandOutcome done(Shop shop, ItemId item, StoreCommand command) {
-        CommandOutcome outcome = shop.store().execute(item, command);
-        if (!outcome.done()) {
-            throw new IllegalStateException(shop.id() + " refuses " + command + " of " + item + ": " + outcome.why());
-        }
-        return outcome;
     }
 }

@@ -16,6 +16,16 @@ import picocli.CommandLine;
 @Tag("release")
 class TablesBenchmarkIT {
 
+    /** A record for each row that is set aside would give the source twice the target's log. */
+    @Test
+    void theSourceOfAMoveWritesLessLogThanItsTarget(@TempDir Path folder) throws IOException {
+        Path out = folder.resolve("bulk.json");
+        assertEquals(0, new CommandLine(new BulkBenchmark()).execute("--orders=2000", "--out=" + out));
+        JsonNode move = new ObjectMapper().readTree(out.toFile()).get("first_move");
+        assertTrue(
+                move.get("source_wal_mb").asDouble() < move.get("target_wal_mb").asDouble(), move::toString);
+    }
+
     /** The benchmark itself fails if a purchase is lost. */
     @Test
     void aSmallAndALargeCustomerMoveBesideTheirWriter(@TempDir Path folder) throws IOException {
