@@ -91,6 +91,7 @@ class TableCommandsIT {
                 run("tables", "sequences", "shop").out().contains("orders_id_seq counts in steps of 16"),
                 "the installation leaves them alone");
         assertTrue(run("tables", "sequences", "shop").out().startsWith("no sequence"));
+        assertThatARemovalSaysWhatStays();
         sql(servers.us, "DROP SCHEMA foreshard_tables CASCADE; ALTER SEQUENCE orders_id_seq RESTART");
         assertEquals(1, run("tables", "check", "shop").code(), "one partition has no fence");
         assertEquals(0, run("tables", "install", "shop").code());
@@ -178,6 +179,16 @@ class TableCommandsIT {
         } finally {
             sql(servers.eu, "ALTER TABLE purchases RENAME TO orders");
         }
+    }
+
+    private void assertThatARemovalSaysWhatStays() {
+        Outcome removed = run("tables", "remove", "shop");
+        assertEquals(0, removed.code(), removed.err());
+        assertTrue(
+                removed.out().contains("stays   eu-1: the step of sequence orders_id_seq"),
+                removed.out() + removed.err());
+        assertFalse(removed.out().contains("DROP SCHEMA foreshard "), "the shop's tables lie in that schema");
+        assertEquals(0, run("tables", "install", "shop").code());
     }
 
     private void assertThatBlocksGetRanges() throws SQLException {

@@ -44,6 +44,6 @@ public interface RowErasure {
      */
     boolean open(ItemId item, long closedAt, Home home);
 
-    /** The tables outside all groups that have the customer in the group's key column. An erasure does not touch them. */
-    List<String> otherTablesNaming(ItemId item);
+    /** What an erasure leaves of the customer outside all groups, or may leave. Only the customer's rows lead to its large objects, so ask first. */
+    List<Remnant> remnants(ItemId item);
 }

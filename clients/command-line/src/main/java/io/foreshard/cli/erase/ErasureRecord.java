@@ -3,6 +3,7 @@ package io.foreshard.cli.erase;
 import io.foreshard.runtime.VisibleText;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param known whether a store or the shard map knew the customer
  * @param interruptedRunAt when an earlier run began that did not end; what it had erased is not counted here
  * @param unconfirmed the jobs that have not answered, and may still have state of the customer
- * @param tablesWithRows the tables outside the groups in which rows of the customer were seen, and stay
+ * @param tablesWithRows the tables outside the groups in which rows of the customer were seen and stay, or which deny the look at them
+ * @param largeObjects how many large objects the erased rows referenced; they stay
+ * @param notSearched the places in the databases of which it is unknown whether they keep data of the customer
  */
 public record ErasureRecord(
         String customer,
@@ -26,7 +29,9 @@ public record ErasureRecord(
         List<Expiring> expires,
         List<Staying> stays,
         List<String> unconfirmed,
-        List<String> tablesWithRows) {
+        List<String> tablesWithRows,
+        long largeObjects,
+        List<String> notSearched) {
 
     /** @param what a plural noun */
     public record Erased(String place, String what, long count) {}
@@ -44,10 +49,7 @@ public record ErasureRecord(
     public record Staying(String place, String what, String why) {}
 
     void print(PrintWriter out) {
-        String outcome = tablesWithRows.isEmpty()
-                ? " was erased"
-                : " still has rows in " + String.join(", ", tablesWithRows) + ". Its other data was deleted";
-        out.println("Customer " + VisibleText.of(customer + outcome) + " between " + startedAt + " and " + finishedAt
+        out.println("Customer " + VisibleText.of(customer + outcome()) + " between " + startedAt + " and " + finishedAt
                 + "." + (known ? "" : " No store knew that id."));
         if (interruptedRunAt != null) {
             out.println("This completes a run of " + interruptedRunAt + ", whose counts are not included.");
@@ -69,6 +71,23 @@ public record ErasureRecord(
         expires.forEach(one -> out.printf(format, one.place(), VisibleText.of(one.what() + ": " + one.when())));
         out.printf("%nStays%n");
         stays.forEach(one -> out.printf(format, one.place(), VisibleText.of(one.what() + ": " + one.why())));
+    }
+
+    private String outcome() {
+        List<String> seen = tablesWithRows.stream()
+                .filter(table -> !notSearched.contains(table))
+                .toList();
+        List<String> rest = new ArrayList<>();
+        if (!seen.isEmpty()) {
+            rest.add(" still has rows in " + String.join(", ", seen));
+        }
+        if (largeObjects > 0) {
+            rest.add(" still has large objects");
+        }
+        if (!notSearched.isEmpty()) {
+            rest.add(" may still have data in " + String.join(", ", notSearched));
+        }
+        return rest.isEmpty() ? " was erased" : String.join(", and", rest) + ". Its other data was deleted";
     }
 
     private String counts(String place) {

@@ -194,6 +194,8 @@ final class RecordWriter {
                     "when the server vacuums, recycles or rewrites them",
                     null));
         }
+        RemnantReport remnants = new RemnantReport(plan.remnants());
+        stays.addAll(remnants.stays());
         tablesLeft();
         stays.addAll(leftToOperator);
         stays.add(new Staying("elsewhere", "your backups, subscribers and log files", "Foreshard cannot reach them"));
@@ -209,10 +211,9 @@ final class RecordWriter {
                 List.copyOf(expires),
                 List.copyOf(stays),
                 List.copyOf(unconfirmed),
-                plan.stayingRows().values().stream()
-                        .flatMap(Set::stream)
-                        .distinct()
-                        .toList());
+                remnants.tablesWithRows(),
+                remnants.largeObjects(),
+                remnants.notSearched());
     }
 
     private void topics(Map<String, Optional<Duration>> retention, Instant now) {
@@ -231,11 +232,13 @@ final class RecordWriter {
     }
 
     private void tablesLeft() {
-        plan.stayingRows()
-                .forEach((partition, tables) -> stays.add(new Staying(
-                        partition.name(),
-                        "the customer's rows in " + String.join(", ", tables),
-                        "they are in no table group; delete them yourself")));
+        if (!plan.scope().groups().isEmpty()) {
+            expires.add(new Expiring(
+                    "tables",
+                    "samples of values in PostgreSQL's statistics",
+                    "when the table is next analyzed while it has rows",
+                    null));
+        }
         plan.otherSpellings()
                 .forEach(rows -> stays.add(new Staying(
                         "tables",

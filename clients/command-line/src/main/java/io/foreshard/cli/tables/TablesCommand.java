@@ -11,8 +11,10 @@ import io.foreshard.controlplane.homes.Evacuations;
 import io.foreshard.controlplane.shardmap.ShardMap;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.BusyRetry;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.tables.Leftover;
 import io.foreshard.partitions.tables.SequenceSeparation;
 import io.foreshard.partitions.tables.SequenceWarnings;
 import io.foreshard.partitions.tables.TableGroupInstallation;
@@ -238,7 +240,26 @@ public final class TablesCommand extends CommandGroup {
                     out().println("ok      " + id + ": removed");
                 }
             });
+            if (!dryRun) {
+                printLeftovers();
+            }
             return 0;
+        }
+
+        /** The removal has succeeded, so a failure here does not change the exit code. */
+        private void printLeftovers() {
+            try {
+                withPartitions(partitions -> Leftover.of(partitions).forEach(this::print));
+            } catch (StoreException e) {
+                err().println(VisibleText.of("UNKNOWN what stays: " + e.getMessage() + "; run this command again"));
+            }
+        }
+
+        private void print(PartitionId id, List<Leftover> leftovers) {
+            for (Leftover leftover : leftovers) {
+                out().println("stays   " + id + ": " + VisibleText.of(leftover.what()));
+                leftover.statements().forEach(sql -> out().println("        " + VisibleText.of(sql)));
+            }
         }
     }
 

@@ -4,9 +4,13 @@ import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
 import io.foreshard.partitions.ItemErasure;
 import io.foreshard.partitions.PartitionOptions;
+import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.PostgresPool;
 import io.foreshard.partitions.postgres.Statements;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +36,15 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
             WHERE effect = 'UNLISTED' AND (NOT settings @> '{"is_upgraded": true}' OR settings @> '{"is_strict": true}' OR EXISTS (
                 SELECT FROM foreshard_tables.tables_naming(a.name, a.customer) named
                 WHERE starts_with(named || ' ', (SELECT format('%s.%I ', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = subject))))""";
+
+    private static final String REMNANTS = """
+            SELECT r.kind, r.name FROM (VALUES (?::text, ?::text)) AS a(name, customer), LATERAL (
+                SELECT * FROM foreshard_tables.remnant_tables(a.name, a.customer)
+                UNION ALL SELECT * FROM foreshard_tables.remnant_objects(a.name, a.customer)) r""";
+
+    private static final String EARLIER_REMNANTS = """
+            SELECT CASE WHEN name = named THEN 'ROWS' ELSE 'UNREADABLE' END, name
+            FROM foreshard_tables.tables_naming(?, ?) named, regexp_replace(named, ' [(]presumably, since .*[)]$', '') name""";
 
     private static final String CLOSE = """
             INSERT INTO foreshard_tables.owner AS o (table_group, customer, role, epoch, fence_epoch, closed, copied)
@@ -89,15 +102,27 @@ record GroupErasure(PartitionOptions options, PostgresPool pool) implements RowE
     }
 
     @Override
-    public List<String> otherTablesNaming(ItemId item) {
-        return pool.inLongTransaction(connection -> Scripts.keepsMeaning(connection)
-                ? Statements.list(
-                        connection,
-                        "SELECT foreshard_tables.tables_naming(?, ?)",
-                        row -> row.getString(1),
-                        item.itemId(),
-                        item.customerId())
-                : List.of());
+    public List<Remnant> remnants(ItemId item) {
+        return pool.inLongTransaction(connection -> {
+            if (Scripts.knowsErasures(connection)) {
+                return remnants(connection, REMNANTS, item);
+            }
+            List<Remnant> found =
+                    new ArrayList<>(List.of(new Remnant(Remnant.Kind.EARLIER_INSTALLATION, item.itemId())));
+            if (Scripts.keepsMeaning(connection)) {
+                found.addAll(remnants(connection, EARLIER_REMNANTS, item));
+            }
+            return found;
+        });
+    }
+
+    private static List<Remnant> remnants(Connection connection, String query, ItemId item) throws SQLException {
+        return Statements.list(
+                connection,
+                query,
+                row -> new Remnant(Remnant.Kind.valueOf(row.getString(1)), row.getString(2)),
+                item.itemId(),
+                item.customerId());
     }
 
     @Override

@@ -40,6 +40,8 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
             FROM (VALUES (?::text, ?::bigint, ?::bigint, ?::bigint, ?::bigint, ?::boolean, ?::text)) a (role, epoch, version, fence_epoch, fence_claim, closed, successor)
             WHERE o.table_group = ? AND o.customer = ?""";
 
+    private static final String BEGIN_DELETING = "SELECT foreshard_tables.begin_writing(?, ?, true)";
+    private static final String BEGIN_ERASING = "SELECT foreshard_tables.begin_writing(?, ?, true, NULL)";
     private static final String DELETE_ROWS = "SELECT foreshard_tables.delete_old_copy(?, ?)";
 
     private static final String SET_MANIFEST = """
@@ -118,6 +120,9 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
             return false;
         }
         if (data != Data.KEEP) {
+            // A repair keeps the record when it deletes a surplus copy, and replaces it when it repeats an erasure.
+            boolean erases = data == Data.DISCARD && !next.equals(seen.own()) && Scripts.knowsErasures(connection);
+            Statements.call(connection, erases ? BEGIN_ERASING : BEGIN_DELETING, group, customer);
             deleteRows(connection, customer, data);
         } else if (next.role() == Role.OWNER) {
             OldCopies.bringBack(connection, new ItemId(customer, group));
@@ -139,7 +144,6 @@ record GroupOwnerRecords(PostgresPool pool, String group) implements OwnerRecord
     }
 
     private void deleteRows(Connection connection, String customer, Data data) throws SQLException {
-        Statements.call(connection, "SELECT foreshard_tables.begin_writing(?, ?, true)", group, customer);
         if (data == Data.DISCARD) {
             discardRows(connection, group, customer);
         } else {

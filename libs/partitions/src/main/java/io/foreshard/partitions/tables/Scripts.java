@@ -50,6 +50,9 @@ final class Scripts {
     /** The first revision under which a group keeps the rules of the release that first installed it. */
     private static final int KNOWS_LENIENCE = 4;
 
+    /** The first revision that finds what an erasure leaves, and can erase without the mark of a move. */
+    private static final int KNOWS_ERASURES = 4;
+
     /** The first step only adds what is missing, so it also completes the tables of the releases that have recorded no steps. */
     static final VersionedSql SQL = new VersionedSql(
             new VersionedSql.Schema("foreshard_tables", "table_group", 0, "close_group"),
@@ -69,6 +72,10 @@ final class Scripts {
         return SQL.hasRevision(connection, KNOWS_LENIENCE);
     }
 
+    static boolean knowsErasures(Connection connection) throws SQLException {
+        return SQL.hasRevision(connection, KNOWS_ERASURES);
+    }
+
     /** Creates or replaces all functions of the schema {@code foreshard_tables}. */
     private static String functions() {
         return Stream.of(
@@ -78,6 +85,7 @@ final class Scripts {
                         "catalog",
                         "meaning",
                         "lenience",
+                        "batches",
                         "aside",
                         "proof",
                         "shared",
@@ -88,6 +96,7 @@ final class Scripts {
                         "guards",
                         "install",
                         "customers",
+                        "remnants",
                         "previous")
                 .map(name -> resource(name + ".sql"))
                 .collect(Collectors.joining("\n", queryFunctions(), "\n"));
@@ -105,6 +114,7 @@ final class Scripts {
                         "sequence_rule",
                         "name text, verdict text, block_use text, is_copy boolean, follows boolean, boundary bigint",
                         resource("sequence-rule.sql"))
+                + QUERY_FUNCTION.formatted("derived_views", "id regclass", resource("derived-views.sql"))
                 + TIME_ZONE.formatted(resource("time-zone.sql"));
     }
 

@@ -55,6 +55,10 @@ public final class TableGroupInstallation implements AutoCloseable {
             SELECT foreshard_tables.release_tables(:group);
             DELETE FROM foreshard_tables.owner WHERE table_group = :group;
             DELETE FROM foreshard_tables.table_group WHERE name = :group;
+            DO $$ BEGIN IF to_regclass('foreshard_tables.unpacked_row') IS NOT NULL THEN
+                DELETE FROM foreshard_tables.old_batch WHERE table_group = :group;
+                DELETE FROM foreshard_tables.unpacked_row WHERE table_group = :group;
+            END IF; END $$;
             DO $$ BEGIN IF to_regclass('foreshard_tables.group_options') IS NOT NULL THEN
                 DELETE FROM foreshard_tables.group_options WHERE table_group = :group;
                 DELETE FROM foreshard_tables.old_copy WHERE table_group = :group;
@@ -332,6 +336,14 @@ public final class TableGroupInstallation implements AutoCloseable {
     public void remove() {
         requireRemovable();
         removal().forEach(this::write);
+    }
+
+    List<Leftover> leftoversInCatalog() {
+        return read(connection -> Statements.list(
+                connection,
+                Scripts.query("leftovers.sql", settings(connection)),
+                row -> new Leftover(
+                        row.getString(1), List.of((String[]) row.getArray(2).getArray()))));
     }
 
     @Override

@@ -36,6 +36,12 @@ record TableSurvey(
             FROM o WHERE effect = 'RECORDED' HAVING count(*) > 0
             """;
 
+    private static final String DERIVED_VIEWS = """
+            SELECT 'WARNING', 'the rows of the materialized view ' || id || ' do not move: until its next refresh, it lacks customers who have arrived, '
+                'and keeps those who have left or were erased', 'make it an ordinary view, or run this regularly in every partition: REFRESH MATERIALIZED VIEW ' || id || ';'
+            FROM (%s) v
+            """;
+
     /** The tables that moves write: those of the group, and the shared ones. */
     private static final String GIVEN = """
             WITH given AS (
@@ -83,7 +89,9 @@ record TableSurvey(
     static TableSurvey of(Connection connection, String group, String settings) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String query : List.of(
-                OBSTACLES.formatted(Scripts.query("obstacles.sql", settings)), Scripts.query("advice.sql", settings))) {
+                OBSTACLES.formatted(Scripts.query("obstacles.sql", settings)),
+                Scripts.query("advice.sql", settings),
+                DERIVED_VIEWS.formatted(Scripts.query("derived-views.sql", settings)))) {
             findings.addAll(Statements.list(
                     connection,
                     query,

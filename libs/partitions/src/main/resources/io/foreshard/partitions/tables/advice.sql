@@ -77,6 +77,14 @@ UNION ALL
         format('give %s the column %s, if the policies can hide such rows', m.id, $1 ->> 'key')
     FROM member m JOIN pg_class c ON c.oid = m.parent WHERE c.relforcerowsecurity AND row_security_active(c.oid)
 UNION ALL
+    SELECT 'WARNING', 'the database has large objects, which stay behind when a customer moves or is erased',
+        'if rows of the group hold their numbers, as for @Lob in Hibernate, keep the content in a column of type bytea or text instead'
+    WHERE EXISTS (SELECT FROM pg_largeobject_metadata)
+UNION ALL
+    SELECT 'WARNING', format('the foreign table %s has the column %s, and its rows are neither moved nor erased', f.ftrelid::regclass, a.attname),
+        'let it show the same rows in all partitions, and erase customers at its source'
+    FROM pg_foreign_table f JOIN pg_attribute a ON a.attrelid = f.ftrelid AND a.attname = $1 ->> 'key' AND a.attname <> 'id'
+UNION ALL
     SELECT 'WARNING', format('prepared transaction %s of %s keeps its customers from being migrated', gid, prepared), format('ROLLBACK PREPARED %L;', gid)
     FROM pg_prepared_xacts WHERE database = current_database() AND prepared < now() - interval '1 minute'
 UNION ALL

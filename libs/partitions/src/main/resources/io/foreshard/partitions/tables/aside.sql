@@ -12,7 +12,8 @@ $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.forget_old_copy(p_group text, p_customer text) RETURNS void LANGUAGE sql AS $$
     DELETE FROM foreshard_tables.old_copy WHERE table_group = p_group AND customer = p_customer;
-    DELETE FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer;
+    DELETE FROM foreshard_tables.old_batch WHERE table_group = p_group AND customer = p_customer;
+    DELETE FROM foreshard_tables.unpacked_row WHERE table_group = p_group AND customer = p_customer;
 $$;
 
 -- Claims the next old copies to set aside. One that fails gets another turn later, and holds up no other.
@@ -28,7 +29,6 @@ CREATE OR REPLACE FUNCTION foreshard_tables.set_aside(p_group text, p_customer t
 LANGUAGE plpgsql SET lock_timeout = '250ms' AS $$
 DECLARE
     v_selection jsonb;
-    v_table record;
 BEGIN
     PERFORM FROM foreshard_tables.owner WHERE table_group = p_group AND customer = p_customer AND role = 'RELEASED' FOR NO KEY UPDATE;
     IF NOT FOUND OR NOT EXISTS (SELECT FROM foreshard_tables.old_copy WHERE table_group = p_group AND customer = p_customer AND due IS NOT NULL) THEN
@@ -36,13 +36,9 @@ BEGIN
     ELSIF p_limit > 0 AND (foreshard_tables.state(p_group, p_customer, p_limit + 1)).held_rows > p_limit THEN
         RETURN false;
     END IF;
-    PERFORM foreshard_tables.begin_writing(p_group, p_customer, true);
+    PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, 'delete');
     v_selection := foreshard_tables.occupied(foreshard_tables.all_rows(p_group, p_customer));
-    FOR v_table IN SELECT s.key AS name, s.value AS condition, f.texts FROM jsonb_each_text(v_selection) s, foreshard_tables.row_format(s.key) f LOOP
-        EXECUTE format('INSERT INTO foreshard_tables.old_row SELECT $1, $2, $3, row_number() OVER (), jsonb_object($4, %s) FROM %s t WHERE %s',
-            v_table.texts, v_table.name, v_table.condition)
-        USING p_group, p_customer, v_table.name, ARRAY(SELECT name FROM foreshard_tables.table_columns(v_table.name) WHERE place > 0 ORDER BY place);
-    END LOOP;
+    PERFORM foreshard_tables.pack_rows(p_group, p_customer, key, value) FROM jsonb_each_text(v_selection);
     UPDATE foreshard_tables.old_copy SET due = NULL, manifest = foreshard_tables.manifest(v_selection), history = foreshard_tables.history(p_group), layout = (
         SELECT jsonb_object_agg(name, jsonb_build_object('table', name::regclass::oid, 'columns', (
             SELECT jsonb_object_agg(attname, attnum) FROM pg_attribute WHERE attrelid = name::regclass AND attnum > 0 AND NOT attisdropped)))
@@ -84,10 +80,10 @@ $$;
 CREATE OR REPLACE FUNCTION foreshard_tables.bring_back(p_group text, p_customer text) RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
     v_copy foreshard_tables.old_copy := (SELECT c FROM foreshard_tables.old_copy c WHERE table_group = p_group AND customer = p_customer);
-    v_rows bigint := (SELECT count(*) FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer);
+    v_rows bigint := (foreshard_tables.count_aside(p_group, p_customer, NULL)).aside_rows;
 BEGIN
     IF v_rows > 0 THEN
-        PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, 'arrive');
+        PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, NULL);
         BEGIN
             PERFORM foreshard_tables.run_together(array_remove(ARRAY(
                 SELECT foreshard_tables.return_statement(p_group, p_customer, key, value) FROM jsonb_each(v_copy.layout)), NULL), NULL);

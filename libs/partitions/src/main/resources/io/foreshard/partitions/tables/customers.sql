@@ -93,32 +93,3 @@ EXCEPTION WHEN data_exception THEN
     RETURN;
 END
 $$;
-
--- The tables outside all groups that name a customer in the group's key column, and those of which the owner of the group's tables cannot know that.
-CREATE OR REPLACE FUNCTION foreshard_tables.tables_naming(p_group text, p_customer text) RETURNS SETOF text
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    v_table record;
-    v_names boolean;
-BEGIN
-    FOR v_table IN SELECT c.oid::regclass AS id, g.key,
-            has_schema_privilege(c.relnamespace, 'USAGE') AND has_column_privilege(c.oid, a.attnum, 'SELECT') AS is_readable
-        FROM foreshard_tables.table_group g JOIN pg_attribute a ON a.attname = g.key::name JOIN pg_class c ON c.oid = a.attrelid
-        WHERE g.name = p_group AND g.key <> 'id' AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'm') AND c.relispopulated AND NOT c.relispartition
-            AND c.relnamespace::regnamespace::text !~ '^(pg_|foreshard(_tables)?$)' AND c.oid::regclass::text NOT IN (SELECT name FROM foreshard_tables.member)
-        ORDER BY c.relname
-    LOOP
-        IF NOT v_table.is_readable THEN
-            RETURN NEXT format('%s (presumably, since %I may not read it)', v_table.id, current_user);
-            CONTINUE;
-        END IF;
-        BEGIN
-            EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE %I %s %L)', v_table.id, v_table.key, foreshard_tables.equals(v_table.id, v_table.key), p_customer)
-            INTO v_names;
-        EXCEPTION WHEN data_exception OR undefined_function THEN
-            v_names := false; -- the column cannot hold this customer
-        END;
-        IF v_names THEN RETURN NEXT v_table.id::text; END IF;
-    END LOOP;
-END
-$$;

@@ -59,7 +59,7 @@ BEGIN
     END LOOP;
     EXECUTE format('GRANT SELECT, UPDATE ON foreshard_tables.table_group TO %1$I; GRANT SELECT ON foreshard_tables.member, foreshard_tables.away TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.owner TO %1$I; GRANT SELECT, DELETE ON foreshard_tables.touched TO %1$I;'
-        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged, foreshard_tables.old_row TO %1$I;'
+        ' GRANT SELECT, INSERT, DELETE ON foreshard_tables.staged, foreshard_tables.old_row, foreshard_tables.old_batch, foreshard_tables.unpacked_row TO %1$I;'
         ' GRANT SELECT, INSERT, UPDATE, DELETE ON foreshard_tables.old_copy TO %1$I; GRANT SELECT ON foreshard_tables.group_options, foreshard_tables.policy_rule TO %1$I', p_mover);
 END
 $$;
@@ -88,6 +88,12 @@ DECLARE
     v_origin jsonb := (SELECT coalesce(jsonb_object_agg(key, value), '{}') FROM jsonb_each(p_settings) WHERE key IN ('is_upgraded', 'predates_meaning') AND value = 'true');
     v_upgrade jsonb := jsonb_build_object('is_upgraded', v_is_installed, 'predates_meaning', v_is_installed) || v_origin;
 BEGIN
+    -- Only the options of release 0.4 lack is_strict. With each arrival, it has advanced all sequences whose remainders differ. An application that takes
+    -- blocks would have failed then, and the others may rely on growing ids.
+    UPDATE foreshard_tables.group_options SET options = options || jsonb_build_object('advanced', ARRAY(
+        SELECT foreshard_tables.qualified(sequence::regclass::text) FROM foreshard_tables.counters(p_settings)))
+    WHERE table_group = p_group AND options -> 'is_strict' IS NULL
+        AND EXISTS (SELECT FROM foreshard_tables.owner WHERE table_group = p_group AND arrived IS NOT NULL AND fence_claim > 0);
     UPDATE foreshard_tables.group_options SET options = options || foreshard_tables.configured_options(p_settings) || v_origin WHERE table_group = p_group;
     IF NOT FOUND THEN
         INSERT INTO foreshard_tables.group_options VALUES (p_group, foreshard_tables.configured_options(p_settings) || v_upgrade || jsonb_build_object('known', ARRAY(

@@ -42,8 +42,7 @@ BEGIN
         held_bytes := held_bytes + v_bytes;
     END LOOP;
     -- This comes last, so that rows which are being set aside at this moment are not missed.
-    SELECT held_rows + count(*), held_bytes + coalesce(sum(pg_column_size(r.content)), 0) INTO held_rows, held_bytes
-    FROM (SELECT content FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer LIMIT p_limit - held_rows) r;
+    SELECT held_rows + aside_rows, held_bytes + aside_bytes INTO held_rows, held_bytes FROM foreshard_tables.count_aside(p_group, p_customer, p_limit - held_rows);
     IF p_limit > 0 AND held_rows = 0 THEN
         PERFORM foreshard_tables.require_visible(p_group);
     END IF;
@@ -115,7 +114,7 @@ BEGIN
         IF p_limit > 0 AND (foreshard_tables.state(p_group, p_customer, p_limit + 1)).held_rows > p_limit THEN
             RAISE EXCEPTION USING ERRCODE = 'FS005', MESSAGE = format('customer %s has more than %s rows to delete', p_customer, p_limit);
         END IF;
-        PERFORM foreshard_tables.begin_writing(p_group, p_customer, true);
+        PERFORM foreshard_tables.begin_writing(p_group, p_customer, true, 'delete');
         PERFORM foreshard_tables.delete_old_copy(p_group, p_customer);
     END IF;
     IF p_copy IN ('REHEARSE', 'TAKE') THEN

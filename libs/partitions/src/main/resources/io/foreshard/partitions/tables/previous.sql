@@ -21,7 +21,7 @@ CREATE OR REPLACE FUNCTION foreshard_tables.log_obstacle(p_group text) RETURNS t
 $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.pass(p_group text, p_customer text) RETURNS void LANGUAGE sql AS $$
-    SELECT foreshard_tables.begin_writing(p_group, p_customer, false)
+    SELECT foreshard_tables.begin_writing(p_group, p_customer, false, 'arrive')
 $$;
 
 CREATE OR REPLACE FUNCTION foreshard_tables.delete_rows(p_group text, p_customer text) RETURNS void LANGUAGE sql AS $$

@@ -3,7 +3,7 @@
 -- cycles included, and an action finds nothing left to do.
 
 -- Begins a transaction that writes a customer's rows past the fence, with the application's triggers switched off if it has any.
--- p_deletes is that of require_safe(), and p_step is what consumers of changes read.
+-- p_deletes is that of require_safe(), and p_step is what consumers of changes read. They skip such a transaction, so it is null unless the rows only change places.
 CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean, p_step text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_findings jsonb := foreshard_tables.require_safe(p_group, p_deletes);
@@ -15,12 +15,16 @@ BEGIN
     SET CONSTRAINTS ALL DEFERRED;
     -- For consumers of logical decoding, this comes before the transaction's changes of the application's tables.
     PERFORM pg_logical_emit_message(true, 'foreshard',
-        json_build_object('group', p_group, 'customer', p_customer, 'step', p_step)::text);
+        json_build_object('group', p_group, 'customer', p_customer, 'step', p_step)::text) WHERE p_step IS NOT NULL;
 END
 $$;
 
+-- Imports, erasures and repairs call this, also those of earlier releases. Of these, only the deletion of a surplus copy completes a move.
+-- An erasure has closed the customer, who then has no home.
 CREATE OR REPLACE FUNCTION foreshard_tables.begin_writing(p_group text, p_customer text, p_deletes boolean) RETURNS void LANGUAGE sql AS $$
-    SELECT foreshard_tables.begin_writing(p_group, p_customer, p_deletes, CASE WHEN p_deletes THEN 'delete' ELSE 'arrive' END)
+    SELECT foreshard_tables.begin_writing(p_group, p_customer, p_deletes, CASE WHEN p_deletes AND NOT EXISTS (
+        SELECT FROM foreshard_tables.owner
+        WHERE table_group = p_group AND customer = p_customer AND role = 'RELEASED' AND closed AND successor IS NULL AND copied = '"discarded"') THEN 'delete' END)
 $$;
 
 -- The selected rows by table; the result is null if there are more, or more bytes.

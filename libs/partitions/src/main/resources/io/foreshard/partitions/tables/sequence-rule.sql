@@ -13,7 +13,7 @@ WITH side AS (
         numrange(CASE WHEN s.increment > 0 THEN o.origin ELSE s.min END, CASE WHEN s.increment > 0 THEN s.max ELSE o.origin END, '[]') AS reach
     FROM jsonb_each($1) p, jsonb_each(p.value) e,
         jsonb_to_record(e.value) s (start numeric, increment numeric, min numeric, max numeric, last numeric, used boolean,
-            is_free boolean, is_unique boolean, comment text),
+            is_free boolean, is_unique boolean, was_advanced boolean, comment text),
         LATERAL (SELECT greatest(s.min, least(s.max, s.last + s.increment * s.used::integer))) n (next),
         -- A sequence may have given any number between its origin and its position. START WITH does not move it, so a start counts only once it is reached.
         LATERAL (SELECT CASE WHEN (n.next - s.start) * s.increment >= 0 THEN s.start WHEN s.increment > 0 THEN s.min ELSE s.max END) o (origin)
@@ -21,7 +21,7 @@ WITH side AS (
     SELECT a.name, (a.high < b.low OR b.high < a.low) AND (NOT a.reach && b.reach OR abs(a.origin - b.origin) >= 1e8) AS has_ranges,
         (a.last - b.last) % gcd(a.increment, b.increment) <> 0 AS has_remainders,
         concat(a.comment, b.comment) ILIKE '%one id per number%' OR abs(a.increment) IN (1, 16) AND abs(b.increment) IN (1, 16) AS gives_single_ids,
-        50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free,
+        50 IN (a.increment, b.increment) AS has_jpa_step, a.is_free, a.was_advanced IS TRUE AS was_advanced,
         -- Releases up to 0.4 left no comment. They set a sequence above 10,000 and gave out the lowest remainders. Users choose neighbouring starts.
         a.increment = b.increment AND (least(a.last, b.last) > 1e4 AND greatest(a.last % a.increment, b.last % b.increment) < 16
             OR abs(a.start - b.start) BETWEEN 1 AND abs(a.increment) - 1) AS looks_separated,
@@ -48,7 +48,7 @@ WITH side AS (
     FROM usage
 )
 SELECT name, verdict, block_use, is_copy,
-    verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel AND (interleaves AND NOT is_copy OR may_repeat) AS follows,
+    verdict NOT IN ('RANGES', 'UNPROVEN_RANGES') AND is_parallel AND ((interleaves OR was_advanced AND has_remainders AND NOT declares_ranges) AND NOT is_copy OR may_repeat) AS follows,
     CASE WHEN NOT is_behind THEN NULL WHEN has_ranges THEN edge WHEN verdict = 'UNPROVEN_RANGES' THEN halfway
         WHEN interleaves AND verdict <> 'DOUBTFUL' OR may_repeat AND NOT is_far THEN NULL ELSE halfway END::bigint AS boundary
 FROM judged

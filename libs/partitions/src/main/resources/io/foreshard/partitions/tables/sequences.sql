@@ -2,7 +2,7 @@
 
 -- The sequences of counters(), each with its definition and position, as a JSON object. is_free: it fills no column; is_unique: two partitions must not
 -- give out the same number. An upgrade has listed the free sequences that it found, since their users may keep the numbers apart in another way.
--- In a lenient group, that holds for later ones too.
+-- In a lenient group, that holds for later ones too. was_advanced: the moves of release 0.4 have let it follow other partitions.
 -- It runs with the rights of the tables' owner, since the partition's role has none on sequences.
 CREATE OR REPLACE FUNCTION foreshard_tables.sequences(p_group text) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -17,6 +17,9 @@ BEGIN
         IF v_sequence.definition -> 'is_free' = 'true' THEN
             v_sequence.definition := v_sequence.definition
                 || jsonb_build_object('is_unique', (v_settings -> 'known' ? v_sequence.name) IS FALSE AND NOT foreshard_tables.is_lenient(p_group));
+        END IF;
+        IF v_settings -> 'advanced' ? v_sequence.name AND v_settings -> 'is_strict' = 'false' THEN
+            v_sequence.definition := v_sequence.definition || '{"was_advanced": true}';
         END IF;
         v_all := v_all || jsonb_build_object(v_sequence.name, v_sequence.definition || v_position);
     END LOOP;

@@ -27,3 +27,17 @@ CREATE TABLE IF NOT EXISTS foreshard_tables.policy_rule (
 DO $$ BEGIN
     EXECUTE format('ALTER TABLE foreshard_tables.policy_rule OWNER TO %s', (SELECT relowner::regrole FROM pg_class WHERE oid = 'foreshard_tables.table_group'::regclass));
 END $$;
+
+-- The rows that are set aside, in batches of one table; batches.sql has the rest. Each element of packed is the text of an array with the values of
+-- these columns. rows_before counts the rows of the table's earlier batches, and bytes is the size before compression.
+CREATE TABLE IF NOT EXISTS foreshard_tables.old_batch (
+    table_group text NOT NULL,
+    customer    text NOT NULL,
+    name        text NOT NULL,
+    rows_before bigint NOT NULL,
+    row_count   integer NOT NULL,
+    bytes       bigint NOT NULL,
+    columns     text[] NOT NULL,
+    packed      text[] NOT NULL,
+    PRIMARY KEY (table_group, customer, name, rows_before)
+);

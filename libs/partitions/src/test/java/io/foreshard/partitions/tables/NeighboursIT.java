@@ -7,7 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.configuration.TableGroupConfiguration;
+import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.recovery.ItemRecord;
+import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.OwnerRecord;
+import io.foreshard.core.store.Role;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.OwnerRecords;
+import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.servers.Await;
 import io.foreshard.servers.Programs;
@@ -18,7 +26,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -40,6 +51,14 @@ class NeighboursIT {
             CREATE TABLE posts (owner_id int NOT NULL, id int PRIMARY KEY, quotes int REFERENCES posts ON DELETE CASCADE, UNIQUE (id, owner_id));
             CREATE TABLE marks (post int PRIMARY KEY REFERENCES posts)""";
     private static final String POSTS = "SELECT coalesce(string_agg(id::text, ' ' ORDER BY id), 'none') FROM posts";
+
+    private static final String CHANGES = """
+            SELECT string_agg(CASE WHEN data LIKE 'message%' THEN substring(data FROM 'content:(.*)')::json ->> 'step' ELSE split_part(data, ': ', 2) END, ' ')
+            FROM pg_logical_slot_get_changes('consumer', NULL, NULL) WHERE data ~ '^(table public.posts|message: transactional: 1 prefix: foreshard)'""";
+
+    private static final String SET_UP = """
+            SELECT (ARRAY(SELECT indexname FROM pg_indexes WHERE schemaname = 'public' ORDER BY 1), has_table_privilege('mover', 'posts', 'SELECT'),
+                ARRAY(SELECT (increment_by, min_value, max_value) FROM pg_sequences WHERE schemaname = 'public' ORDER BY sequencename))""";
 
     private final TwoRegions regions = new TwoRegions();
 
@@ -197,11 +216,95 @@ class NeighboursIT {
         }
         regions.run(A, "INSERT INTO posts VALUES (2, 20)");
         moveWholly(B);
-        String changes = """
-                SELECT string_agg(CASE WHEN data LIKE 'message%' THEN substring(data FROM 'content:(.*)')::json ->> 'step' ELSE split_part(data, ': ', 2) END, ' ')
-                FROM pg_logical_slot_get_changes('consumer', NULL, NULL) WHERE data ~ '^(table public.posts|message: transactional: 1 prefix: foreshard)'""";
-        assertEquals("INSERT delete DELETE", regions.asSuperuser(A, changes));
-        assertEquals("arrive INSERT", regions.asSuperuser(B, changes));
+        assertEquals("INSERT delete DELETE", regions.asSuperuser(A, CHANGES));
+        assertEquals("arrive INSERT", regions.asSuperuser(B, CHANGES));
+    }
+
+    @Test
+    void importsRestoresAndErasuresAreNotMarkedAsMoves(@TempDir Path folder) throws Exception {
+        install(false);
+        ItemId item = new ItemId("1", TwoRegions.GROUP);
+        regions.asSuperuser(A, "SELECT pg_create_logical_replication_slot('consumer', 'test_decoding')");
+        regions.exportAndImport(A, item, folder.resolve("rows.sql"));
+        assertEquals("DELETE INSERT", regions.asSuperuser(A, CHANGES));
+
+        assertEquals(Optional.empty(), regions.move("1", B).commit());
+        regions.run(A, "SELECT foreshard_tables.set_aside('g', '1', 0)");
+        assertEquals("delete DELETE", regions.asSuperuser(A, CHANGES));
+        regions.run(A, "SELECT foreshard_tables.bring_back('g', '1')");
+        assertEquals("INSERT", regions.asSuperuser(A, CHANGES));
+
+        RowErasure erasure =
+                ((AsyncPartitionStore) regions.store(A)).rowErasure().orElseThrow();
+        assertTrue(erasure.close(item, 1_000_000));
+        assertEquals(2, erasure.eraseRows(item, 1_000_000));
+        assertEquals("DELETE", regions.asSuperuser(A, CHANGES));
+    }
+
+    @Test
+    void aRepairMarksTheDeletionOfASurplusCopyButNoRepeatedErasure() throws SQLException {
+        install(false);
+        regions.run(A, "INSERT INTO posts VALUES (2, 20)");
+        assertEquals(Optional.empty(), regions.move("1", B).commit());
+        regions.asSuperuser(A, "SELECT pg_create_logical_replication_slot('consumer', 'test_decoding')");
+        OwnerRecords records = ((AsyncPartitionStore) regions.store(A))
+                .records(Optional.of(TwoRegions.GROUP))
+                .orElseThrow();
+        ItemId moved = new ItemId("1", TwoRegions.GROUP);
+        OwnerRecord released = regions.store(A).inspect(moved).own();
+        assertTrue(records.replace(moved, new ItemRecord(released, 1), released, OwnerRecords.Data.DISCARD));
+        assertEquals("delete DELETE", regions.asSuperuser(A, CHANGES));
+
+        OwnerRecord erased = new OwnerRecord(Role.RELEASED, 0, new Fence(9, 0), true, false, Optional.empty());
+        assertTrue(
+                records.replace(new ItemId("2", TwoRegions.GROUP), ItemRecord.NONE, erased, OwnerRecords.Data.DISCARD));
+        assertEquals("DELETE", regions.asSuperuser(A, CHANGES));
+    }
+
+    @Test
+    void theStatementsOfARemovalUndoTheSetUp() throws SQLException {
+        regions.reset(false);
+        for (PartitionId id : TwoRegions.BOTH) {
+            regions.run(id, """
+                    CREATE TABLE posts (owner_id int NOT NULL, id serial PRIMARY KEY, title text); CREATE INDEX ON posts (title);
+                    CREATE UNIQUE INDEX ON posts (owner_id, title);
+                    CREATE TABLE marks (id bigint GENERATED ALWAYS AS IDENTITY (INCREMENT 50) PRIMARY KEY, post int NOT NULL REFERENCES posts)""");
+        }
+        String before = regions.run(A, SET_UP);
+        regions.withInstallations(GROUP, NeighboursIT::prepare);
+        regions.install(GROUP);
+        regions.run(A, "INSERT INTO posts VALUES (1)");
+        moveWholly(B);
+        regions.run(B, "INSERT INTO marks (post) SELECT id FROM posts");
+        moveWholly(A);
+
+        List<String> statements = regions.withInstallations(GROUP, NeighboursIT::remove);
+        assertEquals("DROP SCHEMA foreshard CASCADE;", statements.get(statements.size() - 1));
+        for (String statement : statements.subList(0, statements.size() - 1)) {
+            regions.run(A, statement);
+        }
+        assertEquals(before, regions.run(A, SET_UP));
+        assertEquals("t", regions.run(A, "SELECT nextval('marks_id_seq') >= max(id) + 50 FROM marks"));
+
+        regions.asSuperuser(A, "CREATE TYPE foreshard.mood AS ENUM (); ALTER TYPE foreshard.mood OWNER TO app");
+        assertEquals(
+                List.of("ALTER TYPE foreshard.mood SET SCHEMA public;"),
+                regions.withInstallations(GROUP, NeighboursIT::remove));
+    }
+
+    private static boolean prepare(Map<PartitionId, TableGroupInstallation> both) {
+        both.values().forEach(installation -> installation.createIndexes(statement -> {}));
+        SequenceSeparation.plan(both, OptionalInt.empty()).forEach(separation -> separation.apply(both));
+        return true;
+    }
+
+    /** Returns the statements for the first partition, as they are once the other is no longer configured. */
+    private static List<String> remove(Map<PartitionId, TableGroupInstallation> both) {
+        both.values().forEach(TableGroupInstallation::remove);
+        return Leftover.of(Map.of(A, Objects.requireNonNull(both.get(A)))).values().stream()
+                .flatMap(List::stream)
+                .flatMap(one -> one.statements().stream())
+                .toList();
     }
 
     @Test

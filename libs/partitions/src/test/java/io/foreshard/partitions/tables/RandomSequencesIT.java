@@ -13,8 +13,6 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.postgres.Statements;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -183,16 +181,7 @@ class RandomSequencesIT {
 
     private void exportAndImport(int customer, Path file) throws SQLException, IOException {
         ItemId item = new ItemId(String.valueOf(customer), TwoRegions.GROUP);
-        try (RowSession session = new RowSession(regions.options(homes.get(customer), "mover"))) {
-            long rows;
-            try (OutputStream out = Files.newOutputStream(file)) {
-                rows = session.export(item, owner -> true, out).orElseThrow();
-            }
-            try (RowFile in = new RowFile(file)) {
-                assertEquals(Optional.of(item.customerId()), in.nextCustomer());
-                assertEquals(rows, session.load(item, in, true).orElseThrow());
-            }
-        }
+        regions.exportAndImport(homes.get(customer), item, file);
         catchUp(partitions.keySet(), 0);
     }
 

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * --! aside a|b                 sets the old copies there aside
  * --! back a|b                  makes that partition the home again, as reconcile does
  * --! holding a|b: TEXT         what the guard on deletions learns there
- * --! erasable a|b              refused if an erasure would be, or would see rows that stay
+ * --! erasable a|b              refused if an erasure would be, or with all that it would leave
  * --! verify                    what tables verify does
  * --! copy a|b, cutover, settle the three parts of a move; commit a|b is the first two
  * --! move a|b                  all three; the rows of both partitions together must stay the same, but for copies of shared rows
@@ -178,7 +178,11 @@ final class SchemaCase {
     private Optional<String> erasable(RowErasure erasure) {
         ItemId item = new ItemId(customer, TwoRegions.GROUP);
         return Move.refusal(() -> erasure.requireErasable(item))
-                .or(() -> erasure.otherTablesNaming(item).stream().findFirst().map(table -> "rows stay in " + table));
+                .or(() -> erasure.remnants(item).stream()
+                        .map(one -> one.kind() + " " + one.name())
+                        .sorted()
+                        .reduce((one, other) -> one + ", " + other)
+                        .map(all -> "leaves " + all + "."));
     }
 
     private Move begin(PartitionId to) {

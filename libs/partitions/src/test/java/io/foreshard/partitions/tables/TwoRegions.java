@@ -1,5 +1,7 @@
 package io.foreshard.partitions.tables;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.foreshard.configuration.TableGroupConfiguration;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.ItemId;
@@ -11,6 +13,10 @@ import io.foreshard.partitions.postgres.Statements;
 import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.TemporaryFolder;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -122,6 +128,20 @@ final class TwoRegions implements AutoCloseable {
 
     Move move(String customer, PartitionId to) {
         return new Move(store(other(to)), store(to), new ItemId(customer, GROUP));
+    }
+
+    /** Overwrites a customer's rows with their own export. */
+    void exportAndImport(PartitionId home, ItemId item, Path file) throws SQLException, IOException {
+        try (RowSession session = new RowSession(options(home, mover))) {
+            long rows;
+            try (OutputStream out = Files.newOutputStream(file)) {
+                rows = session.export(item, owner -> true, out).orElseThrow();
+            }
+            try (RowFile in = new RowFile(file)) {
+                assertEquals(Optional.of(item.customerId()), in.nextCustomer());
+                assertEquals(rows, session.load(item, in, true).orElseThrow());
+            }
+        }
     }
 
     List<CustomerVerification.Report> verify(String customer) {

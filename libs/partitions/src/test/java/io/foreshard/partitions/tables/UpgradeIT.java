@@ -13,17 +13,25 @@ import io.foreshard.core.store.PartitionStore;
 import io.foreshard.core.store.StoreCommand.DeleteReleased;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.partitions.PartitionOptions;
 import io.foreshard.partitions.PartitionStores;
+import io.foreshard.partitions.Remnant;
+import io.foreshard.partitions.RowErasure;
 import io.foreshard.partitions.postgres.Statements;
+import io.foreshard.servers.Await;
+import io.foreshard.servers.PostgresOptions;
 import io.foreshard.servers.PostgresServer;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
+import java.io.ByteArrayOutputStream;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,8 +39,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two databases as the release 0.2 has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still
- * in place.
+ * Two databases as release 0.2 or 0.4 has left them. The shop was adopted in us-east-1, and customer 42 has moved to eu-west-1, with its old copy still
+ * in place or set aside.
  */
 class UpgradeIT {
 
@@ -43,6 +51,20 @@ class UpgradeIT {
             "customer_id",
             SchemaCase.group("customer_id customers(id) orders order_lines>orders")
                     .tables());
+    private static final Path DUMP_0_4 =
+            Path.of("../../dev/system-tests/src/test/resources/released/0.4/postgres/us-east-1.dump");
+    private static final TableGroupConfiguration SHOP_0_4 = new TableGroupConfiguration(
+            "shop",
+            "customer_id",
+            SchemaCase.group("customer_id customers(id) orders order_lines>orders remarks>order_lines")
+                    .tables(),
+            List.of("audit_log"),
+            List.of("products"));
+    private static final ItemId MOVED = new ItemId("42", "shop");
+    private static final String BRING_BACK = "SELECT foreshard_tables.bring_back('shop', '42')";
+    private static final String SET_ASIDE_AGAIN =
+            "SELECT foreshard_tables.note_departure('shop', '42'); SELECT foreshard_tables.set_aside('shop', '42', 0)";
+    private static final String BATCHES = "SELECT count(*) FROM foreshard_tables.old_batch";
     private static final String ROWS = """
             SELECT concat_ws(' ', c, (SELECT string_agg(o::text || l, ' ' ORDER BY o.id, l.number) FROM orders o JOIN order_lines l ON l.order_id = o.id
                 WHERE o.customer_id = c.id)) FROM customers c WHERE id = '%s'""";
@@ -54,15 +76,14 @@ class UpgradeIT {
                 Released us = new Released(server, US);
                 Released eu = new Released(server, EU)) {
             ItemId stayed = new ItemId("41", "shop");
-            ItemId moved = new ItemId("42", "shop");
             String rows = us.run(ROWS.formatted(41));
             String oldCopy = us.run(ROWS.formatted(42));
             assertTrue(rows.contains("41") && oldCopy.contains("42"));
             DeleteReleased cleanUp =
-                    new DeleteReleased(us.store.inspect(moved).own().fence());
+                    new DeleteReleased(us.store.inspect(MOVED).own().fence());
 
             assertRefused(new Move(us.store, eu.store, stayed).commit());
-            StoreException kept = assertThrows(StoreException.class, () -> us.store.execute(moved, cleanUp));
+            StoreException kept = assertThrows(StoreException.class, () -> us.store.execute(MOVED, cleanUp));
             assertRefused(Optional.ofNullable(kept.getMessage()));
             assertEquals(oldCopy, us.run(ROWS.formatted(42)));
 
@@ -71,7 +92,7 @@ class UpgradeIT {
             us.run("UPDATE customers SET balance = balance WHERE id = '41'");
 
             us.install();
-            StoreFixture.done(us.store, moved, cleanUp);
+            StoreFixture.done(us.store, MOVED, cleanUp);
             assertEquals("", us.run(ROWS.formatted(42)));
             assertEquals(oldCopy, eu.run(ROWS.formatted(42)));
             // The users of that release may have kept their ids apart in a way that the catalog does not show.
@@ -98,6 +119,75 @@ class UpgradeIT {
         }
     }
 
+    @Test
+    void rowsThatRelease04HasSetAsideAreExportedBroughtBackAndErased() throws Exception {
+        try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
+                PostgresServer server = PostgresServer.start(folder.resolve("server"));
+                Released us = new Released(server, US, DUMP_0_4, SHOP_0_4)) {
+            List<String> exported = us.export();
+            assertTrue(exported.toString().contains("gift for 42"), exported::toString);
+            RowErasure erasure = ((AsyncPartitionStore) us.store).rowErasure().orElseThrow();
+            Remnant log = new Remnant(Remnant.Kind.ROWS, "public.audit_log");
+            assertEquals(List.of(new Remnant(Remnant.Kind.EARLIER_INSTALLATION, "shop"), log), erasure.remnants(MOVED));
+
+            us.install();
+            assertEquals(List.of(log), erasure.remnants(MOVED));
+            assertEquals(exported, us.export());
+            assertEquals("2", us.run(BRING_BACK + "; SELECT count(*) FROM orders WHERE customer_id = '42'"));
+            // This compares the rows with the checksums that release 0.4 has recorded at their move.
+            assertEquals("4", us.run(SET_ASIDE_AGAIN + "; " + BATCHES));
+            assertEquals(exported, us.export());
+
+            for (ItemId item : List.of(MOVED, new ItemId("anna", "shop"))) {
+                assertTrue(erasure.close(item, 1000));
+                assertEquals(9, erasure.eraseRows(item, 1000));
+            }
+            assertEquals("0", us.run("SELECT count(*) FROM foreshard_tables.old_row WHERE customer IN ('42', 'anna')"));
+        }
+    }
+
+    @Test
+    void aSubscriberOfAllTablesFollowsItsPublisherFromRowsToBatches() throws Exception {
+        try (TemporaryFolder folder = TemporaryFolder.create("foreshard-upgrade");
+                PostgresServer server = PostgresServer.start(
+                        folder.resolve("server"), PostgresOptions.relaxed().with("wal_level", "logical"));
+                Released publisher = new Released(server, US, DUMP_0_4, SHOP_0_4);
+                Released subscriber = new Released(server, EU, DUMP_0_4, SHOP_0_4)) {
+            subscribe(server, publisher, subscriber);
+            try (var installation = new TableGroupInstallation(subscriber.options, SHOP_0_4, subscriber.name)) {
+                installation.install(Optional.of(US));
+            }
+            publisher.run(BRING_BACK);
+            publisher.install();
+            publisher.run(SET_ASIDE_AGAIN);
+            subscriber.run("DELETE FROM foreshard_tables.policy_rule");
+            subscriber.run("ALTER SUBSCRIPTION follower REFRESH PUBLICATION");
+            publisher.run("INSERT INTO public.settings VALUES ('last', 'change')");
+            String hasFollowed =
+                    "SELECT bool_and(srsubstate IN ('s', 'r')) AND EXISTS (TABLE public.settings) FROM pg_subscription_rel";
+            Await.atMost(Duration.ofMinutes(2))
+                    .everyMillis(100)
+                    .until(
+                            "the subscriber follows",
+                            () -> subscriber.run(hasFollowed).equals("t"));
+
+            subscriber.run("DROP SUBSCRIPTION follower");
+            subscriber.install();
+            String rows = "SELECT array_agg(r ORDER BY r) FROM foreshard_tables.old_row r";
+            assertEquals(publisher.run(rows), subscriber.run(rows));
+            assertEquals("4", subscriber.run(BATCHES));
+        }
+    }
+
+    private static void subscribe(PostgresServer server, Released publisher, Released subscriber) throws SQLException {
+        server.execute("ALTER ROLE %s SUPERUSER;\nALTER ROLE %s SUPERUSER;".formatted(publisher.name, subscriber.name));
+        publisher.run("CREATE PUBLICATION everything FOR ALL TABLES");
+        publisher.run("SELECT pg_create_logical_replication_slot('follower', 'pgoutput')");
+        subscriber.run(
+                "CREATE SUBSCRIPTION follower CONNECTION 'postgresql://%1$s/%2$s?user=%2$s' PUBLICATION everything WITH (create_slot = false, copy_data = false)"
+                        .formatted(server.endpoint(), publisher.name));
+    }
+
     /** The freeze and the preparation of a small customer, in the calls of the previous release. */
     private static void prepareAsThePreviousExecutor(Released source, Released target, Fence fence)
             throws SQLException {
@@ -122,12 +212,21 @@ class UpgradeIT {
         private final PartitionStore store;
         private final Connection connection;
         private final String name;
+        private final TableGroupConfiguration group;
 
         Released(PostgresServer server, PartitionId id) throws SQLException, URISyntaxException {
+            this(
+                    server,
+                    id,
+                    Path.of(Objects.requireNonNull(UpgradeIT.class.getResource("c5d631fc/" + id + ".dump"))
+                            .toURI()),
+                    SHOP);
+        }
+
+        Released(PostgresServer server, PartitionId id, Path dump, TableGroupConfiguration group) throws SQLException {
+            this.group = group;
             name = id.name().replace('-', '_');
             server.execute("CREATE ROLE %1$s LOGIN;\nCREATE DATABASE %1$s OWNER %1$s;".formatted(name));
-            Path dump = Path.of(Objects.requireNonNull(UpgradeIT.class.getResource("c5d631fc/" + id + ".dump"))
-                    .toURI());
             String address = "postgresql://" + server.endpoint() + "/" + name + "?user=" + name;
             Programs.Result restored = Programs.run(List.of(
                     Programs.requirePostgres("pg_restore").toString(),
@@ -148,8 +247,17 @@ class UpgradeIT {
             return TwoRegions.lastValue(connection, sql);
         }
 
+        /** Returns the sorted lines of the moved customer's export. */
+        List<String> export() throws SQLException {
+            try (RowSession session = new RowSession(options)) {
+                ByteArrayOutputStream out = new ByteArrayOutputStream();
+                assertTrue(session.export(MOVED, owner -> true, out).isPresent());
+                return out.toString(StandardCharsets.UTF_8).lines().sorted().toList();
+            }
+        }
+
         void install() {
-            try (TableGroupInstallation installation = new TableGroupInstallation(options, SHOP, name)) {
+            try (TableGroupInstallation installation = new TableGroupInstallation(options, group, name)) {
                 assertTrue(installation.fault().orElseThrow().contains("earlier release"));
                 installation.install(Optional.of(US));
                 assertEquals(Optional.empty(), installation.fault());

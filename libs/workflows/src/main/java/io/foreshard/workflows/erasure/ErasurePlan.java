@@ -14,6 +14,7 @@ import io.foreshard.core.PartitionId;
 import io.foreshard.core.relocation.HomeChoice;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.Remnant;
 import io.foreshard.partitions.RowErasure;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,20 +26,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * What an erasure is going to do, as found before it changes anything. It closes only what knows the customer, since closing writes the id. Immutable.
  *
  * @param otherSpellings rows that a table group holds under another spelling of the id, which is another customer for Foreshard
- * @param stayingRows by partition, the tables outside the groups that name the customer
+ * @param remnants by partition, what stays of the customer outside the groups, or may stay
  * @param interruptedSince when an earlier run began that has not ended
  */
 public record ErasurePlan(
         Scope scope,
         DefaultRule rule,
         List<ItemId> otherSpellings,
-        Map<PartitionId, Set<String>> stayingRows,
+        Map<PartitionId, List<Remnant>> remnants,
         Optional<Instant> interruptedSince) {
 
     /**
@@ -82,7 +82,7 @@ public record ErasurePlan(
         private final Set<PartitionId> evacuating;
         private final Map<ItemId, MapEntry> entries = new HashMap<>();
         private final Set<ItemId> inEtcd = new HashSet<>();
-        private final Map<PartitionId, Set<String>> stayingRows = new TreeMap<>();
+        private final Map<PartitionId, List<Remnant>> remnants = new TreeMap<>();
         private final List<ItemId> otherSpellings = new ArrayList<>();
 
         Survey(String customerId, EtcdClient etcd, Map<PartitionId, ? extends AsyncPartitionStore> stores) {
@@ -119,7 +119,7 @@ public record ErasurePlan(
                     new Scope(customerId, homeOfItems(), groups),
                     rule,
                     List.copyOf(otherSpellings),
-                    Collections.unmodifiableMap(stayingRows),
+                    Collections.unmodifiableMap(remnants),
                     Optional.ofNullable(new Erasures(etcd).unfinished().get(customerId)));
         }
 
@@ -158,10 +158,8 @@ public record ErasurePlan(
             PartitionId adopted = rule.homeOf(item).partition();
             RowErasure first = Optional.ofNullable(installations.get(adopted))
                     .orElseThrow(() -> refused("run foreshard tables install " + item.itemId() + " for " + adopted));
-            installations.forEach((id, one) -> one.otherTablesNaming(item)
-                    .forEach(table -> stayingRows
-                            .computeIfAbsent(id, none -> new TreeSet<>())
-                            .add(table)));
+            installations.forEach((id, one) ->
+                    remnants.computeIfAbsent(id, none -> new ArrayList<>()).addAll(one.remnants(item)));
             Optional<ItemId> spelled = first.spelling(item)
                     .filter(id -> ItemId.violation(id, item.itemId()).isEmpty())
                     .map(id -> new ItemId(id, item.itemId()))

@@ -130,3 +130,24 @@ SELECT (count(*), (SELECT count(*) FROM notes)) FROM foreshard_tables.away;
 --! aside a
 --! expect a (0,0)
 SELECT (count(*), (SELECT count(*) FROM notes)) FROM foreshard_tables.away;
+
+--! case rows in several compressed batches are counted, corrected and brought back exactly
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int NOT NULL, id int PRIMARY KEY, body text, odd text);
+CREATE VIEW written (owner_id, id, body, odd) AS SELECT 1, n, repeat('x', 2000) || n, (ARRAY[NULL, 'NULL', '', E' "{a,\\}\n東京'])[n % 4 + 1] FROM generate_series(1, 300) n;
+--! a
+INSERT INTO notes TABLE written;
+--! install
+--! commit b
+--! aside a
+--! expect a (3,t,300,200)
+SELECT (count(*), sum(pg_column_size(packed)) < 60000, (foreshard_tables.state('g', '1', 999)).held_rows, (foreshard_tables.state('g', '1', 200)).held_rows)
+FROM foreshard_tables.old_batch;
+--! expect a (299,1)
+UPDATE foreshard_tables.old_row SET content = content || '{"odd": "new"}' WHERE content ->> 'id' IN ('150', '151');
+DELETE FROM foreshard_tables.old_row WHERE content ->> 'id' = '300';
+SELECT (count(DISTINCT number), (SELECT count(*) FROM foreshard_tables.old_batch)) FROM foreshard_tables.old_row;
+--! back a
+--! expect a (299,"{150,151}",0)
+SELECT (count(*), ARRAY(SELECT id FROM (TABLE notes EXCEPT TABLE written) d ORDER BY id), (SELECT count(*) FROM foreshard_tables.old_row)) FROM notes;

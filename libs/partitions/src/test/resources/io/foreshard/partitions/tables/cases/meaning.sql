@@ -102,7 +102,7 @@ CREATE TABLE addresses (owner_id int); INSERT INTO addresses VALUES (1);
 --! erasable a: table addresses has the column owner_id
 --! group owner_id notes -files.texts -addresses
 --! install
---! erasable a: rows stay in public.addresses
+--! erasable a: leaves ROWS public.addresses
 --! move b
 
 --! case a new table stops no sign-up, unless a first row is written before its freeze
@@ -150,4 +150,33 @@ CREATE TABLE public.audit (owner_id int);
 --! a
 INSERT INTO notes VALUES (1);
 --! install
---! erasable a: rows stay in public.audit (presumably
+--! erasable a: leaves UNREADABLE public.audit.
+
+--! case an erasure names hidden rows, materialized views and large objects, and the check warns of those that a move leaves
+--! group owner_id notes -audit -tenants -lists -others
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY, body text);
+--! a
+INSERT INTO notes VALUES (1, 'private'), (2, 'other');
+--! install
+--! a
+CREATE TABLE audit AS SELECT 1 AS owner_id; CREATE TABLE tenants AS TABLE audit; CREATE TABLE others AS SELECT 2 AS owner_id;
+CREATE TABLE lists AS SELECT ARRAY[1] AS owner_id;
+ALTER TABLE audit ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; ALTER TABLE tenants ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+CREATE POLICY own ON tenants USING (owner_id = current_setting('app.tenant')::int);
+--! erasable a: leaves HIDDEN public.audit, HIDDEN public.tenants, UNSEARCHABLE public.lists.
+--! a
+DROP TABLE audit, tenants, lists; CREATE VIEW bodies AS SELECT body FROM notes;
+CREATE FUNCTION longest() RETURNS text LANGUAGE sql AS 'SELECT max(body) FROM public.notes';
+CREATE MATERIALIZED VIEW totals AS SELECT owner_id, count(*) FROM notes GROUP BY 1; CREATE MATERIALIZED VIEW words AS TABLE bodies;
+CREATE MATERIALIZED VIEW record AS SELECT longest(); CREATE MATERIALIZED VIEW unrelated AS SELECT count(*) FROM others;
+--! erasable a: leaves DERIVED_VIEW public.record, DERIVED_VIEW public.words, VIEW_ROWS public.totals.
+--! warnings: the rows of the materialized view totals do not move
+--! check
+--! a
+DROP MATERIALIZED VIEW totals, words, record; CREATE DOMAIN blob AS oid; ALTER TABLE notes ADD photo blob, ADD scans oid[];
+UPDATE notes SET photo = lo_create(7001), scans = ARRAY[lo_create(7002), 9] WHERE owner_id = 1;
+--! erasable a: leaves LARGE_OBJECT 7001, LARGE_OBJECT 7002.
+--! customer 2
+--! erasable a: leaves ROWS public.others, UNASSIGNED_OBJECTS pg_largeobject.
+--! warnings: the database has large objects

@@ -223,3 +223,23 @@ INSERT INTO notes VALUES (1000000001, 1), (setval('notes_id_seq', 1005000000), 1
 --! sequences
 --! expect b t
 SELECT nextval('notes_id_seq') > 1005000000;
+
+--! case remainders that were set by hand keep following where release 0.4 has advanced them
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY); CREATE SEQUENCE tickets INCREMENT 50;
+--! a
+INSERT INTO notes VALUES (1), (2); SELECT setval('tickets', 500);
+--! b
+SELECT setval('tickets', 525);
+--! install
+--! move b
+--! both
+UPDATE foreshard_tables.group_options SET options = options - 'is_strict';
+--! install
+--! a
+SELECT setval('tickets', 9000);
+--! customer 2
+--! move b
+--! expect b 9025
+SELECT nextval('tickets');

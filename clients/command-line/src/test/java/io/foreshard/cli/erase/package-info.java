@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.cli.erase;
+
+import org.jspecify.annotations.NullMarked;

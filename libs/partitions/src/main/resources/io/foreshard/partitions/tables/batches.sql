@@ -1,0 +1,99 @@
+-- How the rows of an old copy are stored. A record and an index entry for each row would write more log than the move itself, so they lie in batches,
+-- which PostgreSQL compresses. The view old_row shows them one by one, as repairs, exports and release 0.4 expect.
+
+-- The table old_row of release 0.4 becomes unpacked_row, and keeps its rows. This is no numbered step, because it has to commit together with the functions
+-- that stop inserting into it. A subscriber keeps the table as long as its publisher may send changes of it.
+DO $$
+DECLARE
+    v_table pg_class := (SELECT c FROM pg_class c WHERE oid = 'foreshard_tables.old_row'::regclass);
+    v_grant record;
+BEGIN
+    IF v_table.relkind = 'v' THEN
+        RETURN;
+    ELSIF EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = v_table.oid) THEN
+        CREATE TABLE IF NOT EXISTS foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
+        RETURN;
+    ELSIF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
+        ALTER TABLE foreshard_tables.old_row RENAME TO unpacked_row;
+    ELSE
+        -- A former subscriber has got these rows under the new name, unless its subscription was never refreshed.
+        INSERT INTO foreshard_tables.unpacked_row
+        SELECT r.* FROM foreshard_tables.old_row r JOIN foreshard_tables.old_copy c USING (table_group, customer)
+        WHERE c.due IS NULL AND (table_group, customer) NOT IN (
+            SELECT table_group, customer FROM foreshard_tables.old_batch UNION SELECT table_group, customer FROM foreshard_tables.unpacked_row);
+        DROP TABLE foreshard_tables.old_row;
+    END IF;
+    CREATE VIEW foreshard_tables.old_row AS
+    SELECT table_group, customer, name, number, content FROM foreshard_tables.unpacked_row
+    UNION ALL
+    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, jsonb_object(b.columns, r.texts::text[])
+    FROM foreshard_tables.old_batch b, unnest(b.packed) WITH ORDINALITY r (texts, place);
+    EXECUTE format('ALTER TABLE foreshard_tables.old_batch OWNER TO %1$s; ALTER TABLE foreshard_tables.unpacked_row OWNER TO %1$s;'
+        ' ALTER VIEW foreshard_tables.old_row OWNER TO %1$s', v_table.relowner::regrole);
+    FOR v_grant IN SELECT privilege_type, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS role FROM aclexplode(v_table.relacl) LOOP
+        EXECUTE format('GRANT %s ON foreshard_tables.old_row, foreshard_tables.old_batch TO %s', v_grant.privilege_type, v_grant.role);
+    END LOOP;
+END
+$$;
+
+-- Stores the rows t of a table that meet the condition. A batch ends after 256 KiB, so that the memory does not grow with the customer.
+CREATE OR REPLACE FUNCTION foreshard_tables.pack_rows(p_group text, p_customer text, p_table text, p_condition text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+    v_columns text[] := ARRAY(SELECT name FROM foreshard_tables.table_columns(p_table) WHERE place > 0 ORDER BY place);
+    v_row text;
+    v_rows text[] := '{}';
+    v_bytes bigint := 0;
+    v_before bigint := 0;
+BEGIN
+    FOR v_row IN EXECUTE format('SELECT %s::text FROM %s t WHERE %s', (foreshard_tables.row_format(p_table)).texts, p_table, p_condition) LOOP
+        v_rows := array_append(v_rows, v_row);
+        v_bytes := v_bytes + octet_length(v_row);
+        CONTINUE WHEN v_bytes < 262144;
+        INSERT INTO foreshard_tables.old_batch VALUES (p_group, p_customer, p_table, v_before, cardinality(v_rows), v_bytes, v_columns, v_rows);
+        v_before := v_before + cardinality(v_rows);
+        v_rows := '{}';
+        v_bytes := 0;
+    END LOOP;
+    IF v_bytes > 0 THEN
+        INSERT INTO foreshard_tables.old_batch VALUES (p_group, p_customer, p_table, v_before, cardinality(v_rows), v_bytes, v_columns, v_rows);
+    END IF;
+END
+$$;
+
+-- Counts a customer's rows that are set aside, up to p_limit unless that is null. It unpacks no batch.
+CREATE OR REPLACE FUNCTION foreshard_tables.count_aside(p_group text, p_customer text, p_limit bigint, OUT aside_rows bigint, OUT aside_bytes bigint)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    SELECT count(*), coalesce(sum(r.bytes), 0) INTO aside_rows, aside_bytes FROM (
+        SELECT b.bytes / b.row_count FROM foreshard_tables.old_batch b, generate_series(1, b.row_count) WHERE table_group = p_group AND customer = p_customer
+        UNION ALL
+        SELECT pg_column_size(content) FROM foreshard_tables.unpacked_row WHERE table_group = p_group AND customer = p_customer
+        LIMIT p_limit) r (bytes);
+END
+$$;
+
+-- Lets the owner correct or delete a row through the view. Its batch is unpacked first, so that a statement does not write it anew for each of its rows.
+CREATE OR REPLACE FUNCTION foreshard_tables.change_old_row() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off AS $$
+BEGIN
+    WITH b AS (
+        DELETE FROM foreshard_tables.old_batch
+        WHERE (table_group, customer, name) = (OLD.table_group, OLD.customer, OLD.name) AND rows_before < OLD.number AND OLD.number <= rows_before + row_count
+        RETURNING *)
+    INSERT INTO foreshard_tables.unpacked_row
+    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, jsonb_object(b.columns, r.texts::text[]) FROM b, unnest(b.packed) WITH ORDINALITY r (texts, place);
+    DELETE FROM foreshard_tables.unpacked_row WHERE (table_group, customer, name, number) = (OLD.table_group, OLD.customer, OLD.name, OLD.number);
+    IF NOT FOUND THEN
+        RETURN NULL;
+    ELSIF TG_OP = 'DELETE' THEN
+        RETURN OLD;
+    END IF;
+    INSERT INTO foreshard_tables.unpacked_row VALUES (NEW.*);
+    RETURN NEW;
+END
+$$;
+
+DO $$ BEGIN
+    IF (SELECT relkind = 'v' AND NOT relhastriggers FROM pg_class WHERE oid = 'foreshard_tables.old_row'::regclass) THEN
+        CREATE TRIGGER change INSTEAD OF UPDATE OR DELETE ON foreshard_tables.old_row FOR EACH ROW EXECUTE FUNCTION foreshard_tables.change_old_row();
+    END IF;
+END $$;
