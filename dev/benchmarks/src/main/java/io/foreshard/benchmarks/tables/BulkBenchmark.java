@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         name = "bulk",
         description = {
             "Starts two PostgreSQL with wal_level=logical, and moves one large customer there and back, each time after a checkpoint.",
-            "It counts the write-ahead log of both until the old copy is set aside, without that of the later vacuum.",
+            "It counts the write-ahead log of both until the old copy is set aside, without that of the later vacuum. A third move has wal_compression.",
             "It then measures the server's CPU time for one UPDATE of a whole through table, with the fence and without."
         })
 public final class BulkBenchmark extends BenchmarkCommand {
@@ -77,11 +77,16 @@ public final class BulkBenchmark extends BenchmarkCommand {
             progress.log("moving the customer there and back");
             report.put("first_move", walOfMove(one, two, new Fence(2, 1)));
             report.put("return", walOfMove(two, one, new Fence(3, 1)));
-            one.execute("VACUUM ANALYZE");
+            for (Shop shop : List.of(one, two)) {
+                shop.execute("ALTER SYSTEM SET wal_compression = on");
+                shop.execute("SELECT pg_reload_conf()");
+            }
+            report.put("compressed_return", walOfMove(one, two, new Fence(4, 1)));
+            two.execute("VACUUM ANALYZE");
             report.put("updated_rows", orders * LINES_PER_ORDER);
             report.put(
                     "plain_update_cpu_ms", updateCpu(one, "plain.order_lines").toMillis());
-            report.put("fenced_update_cpu_ms", updateCpu(one, "order_lines").toMillis());
+            report.put("fenced_update_cpu_ms", updateCpu(two, "order_lines").toMillis());
         }
         Report.writeJson(report, out);
     }
