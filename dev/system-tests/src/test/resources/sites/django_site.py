@@ -10,6 +10,7 @@ import django
 import psycopg2
 from asgiref.sync import sync_to_async
 from django.conf import settings
+from django.core.asgi import get_asgi_application
 from django.core.wsgi import get_wsgi_application
 from django.db import DatabaseError, connection, models, transaction
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
@@ -22,7 +23,7 @@ settings.configure(
     INSTALLED_APPS=["django.contrib.sessions"],
     SESSION_ENGINE="django.contrib.sessions.backends.signed_cookies",
     MIDDLEWARE=["django.contrib.sessions.middleware.SessionMiddleware"] + ([] if os.getenv("PLAIN") else ["foreshard.Middleware"]),
-    DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.environ["PGDATABASE"]}},
+    DATABASES={"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.environ["PGDATABASE"], "ATOMIC_REQUESTS": "ATOMIC_REQUESTS" in os.environ}},
     LOGGING={"version": 1, "handlers": {"log": {"class": "logging.StreamHandler"}}, "root": {"handlers": ["log"]}},
     FORESHARD={
         "group": "site",
@@ -45,7 +46,7 @@ class User(models.Model):
 
 
 def route(view: Callable[[HttpRequest], object]) -> None:
-    urlpatterns.append(path(view.__name__, view))
+    urlpatterns.append(path(view.__name__, transaction.non_atomic_requests(view) if asyncio.iscoroutinefunction(view) else view))
 
 
 def email(request: HttpRequest) -> str:
@@ -185,3 +186,4 @@ def login(request: HttpRequest) -> HttpResponse:
 
 
 application = get_wsgi_application()
+asgi = get_asgi_application()

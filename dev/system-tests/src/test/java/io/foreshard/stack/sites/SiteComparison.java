@@ -219,7 +219,7 @@ abstract class SiteComparison {
         assertNotes(user, customer, notes);
     }
 
-    private void awaitNoHolds(int user) {
+    final void awaitNoHolds(int user) {
         Await.atMost(PATIENCE)
                 .until(
                         "the release of all holds",

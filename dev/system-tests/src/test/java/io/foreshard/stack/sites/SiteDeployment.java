@@ -18,6 +18,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -49,6 +50,7 @@ final class SiteDeployment implements AutoCloseable {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final Map<String, ChildProcess> processes = new HashMap<>();
     private final ShopDeployment foreshard;
 
     SiteDeployment() throws IOException {
@@ -130,9 +132,13 @@ final class SiteDeployment implements AutoCloseable {
         start(ChildProcess.Spec.of("nginx " + copy, command, folder, folder.resolve("log")), port("clients", copy));
     }
 
+    /** Replaces the process of the same name, if there is one. */
     private void start(ChildProcess.Spec spec, int port) throws Exception {
+        Optional.ofNullable(processes.get(spec.name())).ifPresent(ChildProcess::close);
+        ChildProcess process = open(ChildProcess.start(spec));
+        processes.put(spec.name(), process);
         HealthCheck answers = () -> HealthChecks.status(port, "/up") == 200;
-        answers.await(spec.name(), open(ChildProcess.start(spec)), PATIENCE);
+        answers.await(spec.name(), process, PATIENCE);
     }
 
     int applicationPort(String copy) {
