@@ -72,7 +72,7 @@ public final class AnalyzerGraph {
                 .uid("accesses");
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
         SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(
-                        entries(map), wiring.unbuffered(signals(queries)))
+                        wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries)))
                 .keyBy(Signal::customerId, Types.STRING)
                 .connect(ticks.union(wiring.unbuffered(rules(map)), wiring.unbuffered(published(parameters)))
                         .broadcast(Directives.states()))
@@ -157,7 +157,8 @@ public final class AnalyzerGraph {
     }
 
     /** Returns the map entries of items and customers. Tombstones are dropped, since they only clear an entry whose removal was published before. */
-    private static DataStream<Signal> entries(SingleOutputStreamOperator<Received<ShardMapChange>> map) {
+    private static SingleOutputStreamOperator<Signal> entries(
+            SingleOutputStreamOperator<Received<ShardMapChange>> map) {
         return map.filter(change -> !change.tombstone() && isEntry(change.value()))
                 .name("map entries")
                 .setParallelism(map.getParallelism())

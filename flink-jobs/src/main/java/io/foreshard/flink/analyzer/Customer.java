@@ -5,10 +5,11 @@ import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.Home;
 import io.foreshard.core.ItemId;
+import io.foreshard.flink.state.CachedValueState;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.MapScope;
 import io.foreshard.schemas.ShardMapChange;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.function.LongToIntFunction;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
-import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.TimerService;
@@ -62,7 +62,8 @@ final class Customer {
     /** Flink's state of all customers. */
     static final class Store {
 
-        private final ValueState<CustomerAgenda> agendas;
+        private final StateCache cache;
+        private final CachedValueState<CustomerAgenda> agendas;
         private final StateLayout layout;
         private final IndexedDueTimes.IndexState index;
         private final StoredItems items;
@@ -73,20 +74,22 @@ final class Customer {
          */
         private final MapState<String, ShardMapChange> itemEntries;
 
-        private final ValueState<ShardMapChange> entry;
+        private final CachedValueState<ShardMapChange> entry;
 
-        Store(RuntimeContext context, StateLayout layout) {
-            agendas = context.getState(AGENDA);
+        Store(RuntimeContext context, StateLayout layout, int cacheCapacity) {
+            cache = new StateCache(context, cacheCapacity);
+            agendas = cache.valueState(AGENDA);
             this.layout = layout;
-            index = new IndexedDueTimes.IndexState(context);
-            items = new StoredItems(context, layout);
+            index = new IndexedDueTimes.IndexState(context, cache);
+            items = new StoredItems(context, cache, layout);
             RecordType<ShardMapChange> change = RecordType.ofRecord(ShardMapChange.class);
             itemEntries = context.getMapState(new MapStateDescriptor<>("item-entries", Types.STRING, change));
-            entry = context.getState(new ValueStateDescriptor<>("customer-entry", change));
+            entry = cache.valueState(new ValueStateDescriptor<>("customer-entry", change));
         }
 
         /** @param customerId the current key */
-        Customer get(String customerId) throws IOException {
+        Customer get(String customerId) throws Exception {
+            cache.setCurrentKey(customerId);
             return new Customer(customerId, this, Objects.requireNonNullElse(agendas.value(), CustomerAgenda.EMPTY));
         }
     }

@@ -4,6 +4,8 @@ import static io.foreshard.flink.analyzer.CustomerAgenda.NO_TIMER;
 import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.Due;
+import io.foreshard.flink.state.CachedMapState;
+import io.foreshard.flink.state.StateCache;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,13 +64,13 @@ final class IndexedDueTimes implements DueTimes {
     /** Flink's state of all indexed customers. */
     static final class IndexState {
 
-        private final MapState<String, RankedDue> dues;
+        private final CachedMapState<String, RankedDue> dues;
         private final ListState<DueChange> changes;
         private final ValueState<byte[]> calendar;
         private final MapState<String, List<String>> pages;
 
-        IndexState(RuntimeContext context) {
-            dues = context.getMapState(new MapStateDescriptor<>("due-times", Types.STRING, RankedDue.TYPE));
+        IndexState(RuntimeContext context, StateCache cache) {
+            dues = cache.mapState(new MapStateDescriptor<>("due-times", Types.STRING, RankedDue.TYPE));
             changes = context.getListState(new ListStateDescriptor<>("due-changes", DueChange.TYPE));
             calendar = context.getState(
                     new ValueStateDescriptor<>("due-calendar", PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
@@ -76,7 +78,7 @@ final class IndexedDueTimes implements DueTimes {
         }
 
         /** Removes everything of the current key. */
-        void clear() {
+        void clear() throws Exception {
             dues.clear();
             changes.clear();
             calendar.clear();

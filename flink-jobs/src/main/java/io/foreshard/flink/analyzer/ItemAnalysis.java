@@ -7,6 +7,7 @@ import io.foreshard.analysis.Moment;
 import io.foreshard.core.DefaultRule;
 import io.foreshard.flink.queries.Erasures;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
 import io.foreshard.flink.wire.RecordType;
@@ -48,6 +49,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private final AnalyzerSettings settings;
     private final HomeSource homes;
     private final StateLayout layout;
+    private final int cacheCapacity;
     private transient ListState<RegionSnapshot> profileState;
     private transient RegionProfiles profiles;
     private transient Directives directives;
@@ -61,13 +63,14 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
     private transient long searchedUpTo;
 
     ItemAnalysis(AnalyzerSettings settings, HomeSource homes) {
-        this(settings, homes, StateLayout.SPLIT);
+        this(settings, homes, StateLayout.SPLIT, StateCache.CAPACITY);
     }
 
-    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLayout layout) {
+    ItemAnalysis(AnalyzerSettings settings, HomeSource homes, StateLayout layout, int cacheCapacity) {
         this.settings = settings;
         this.homes = homes;
         this.layout = layout;
+        this.cacheCapacity = cacheCapacity;
     }
 
     /** Every instance gets the profiles of all, since there may be more or fewer of them than before. */
@@ -93,7 +96,7 @@ final class ItemAnalysis extends KeyedBroadcastProcessFunction<String, Signal, D
 
     @Override
     public void open(OpenContext context) {
-        customers = new Customer.Store(getRuntimeContext(), layout);
+        customers = new Customer.Store(getRuntimeContext(), layout, cacheCapacity);
         metrics = new AnalyzerMetrics(getRuntimeContext().getMetricGroup());
         stagger = new Stagger(settings);
         searchedUpTo = Long.MIN_VALUE;

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.foreshard.analysis.TrackedItem;
 import io.foreshard.core.mobility.ItemModels;
+import io.foreshard.flink.state.CachedMapState;
+import io.foreshard.flink.state.StateCache;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.flink.api.common.functions.RuntimeContext;
@@ -19,17 +21,17 @@ import org.apache.flink.api.common.typeinfo.Types;
 final class StoredItems {
 
     private final StateLayout layout;
-    private final MapState<String, TrackedItem> items;
-    private final MapState<String, ItemModels> models;
+    private final CachedMapState<String, TrackedItem> items;
+    private final CachedMapState<String, ItemModels> models;
 
     /** Release 0.1 stored the items here. Each is moved when it is needed. */
     private final MapState<String, byte[]> packedItems;
 
-    StoredItems(RuntimeContext context, StateLayout layout) {
+    StoredItems(RuntimeContext context, StateCache cache, StateLayout layout) {
         this.layout = layout;
-        items = context.getMapState(new MapStateDescriptor<>(
+        items = cache.mapState(new MapStateDescriptor<>(
                 "tracked-items", context.createSerializer(Types.STRING), new TrackedItemSerializer()));
-        models = context.getMapState(new MapStateDescriptor<>(
+        models = cache.mapState(new MapStateDescriptor<>(
                 "item-models", context.createSerializer(Types.STRING), new ItemModelsSerializer()));
         packedItems = context.getMapState(
                 new MapStateDescriptor<>("items", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
@@ -38,11 +40,12 @@ final class StoredItems {
     /** Returns an item that is known. It has to be {@linkplain #put put} back if it is changed or forecast. */
     TrackedItem get(String itemId) throws Exception {
         TrackedItem item = read(itemId);
+        item.state.forgetEventTime();
         item.state.loadModelsFrom(() -> modelsOf(itemId));
         return item;
     }
 
-    /** The heap backend returns the stored objects themselves, so both parts are copied. */
+    /** The cache and the heap backend return the stored objects themselves, so both parts are copied. */
     TrackedItem copyOf(String itemId) throws Exception {
         TrackedItem copy = TrackedItem.fromBytes(read(itemId).toBytes());
         copy.state.loadModelsFrom(() -> ItemModels.fromBytes(modelsOf(itemId).toBytes()));
@@ -86,7 +89,7 @@ final class StoredItems {
         packedItems.remove(itemId);
     }
 
-    void clear() {
+    void clear() throws Exception {
         items.clear();
         models.clear();
         packedItems.clear();

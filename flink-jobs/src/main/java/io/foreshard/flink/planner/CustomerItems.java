@@ -3,6 +3,9 @@ package io.foreshard.flink.planner;
 import static java.util.Objects.requireNonNullElse;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.flink.state.CachedMapState;
+import io.foreshard.flink.state.CachedValueState;
+import io.foreshard.flink.state.StateCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.api.common.functions.RuntimeContext;
-import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -30,21 +32,21 @@ final class CustomerItems {
                     (Map.Entry<String, StoredItem> item) -> item.getValue().newsMillis())
             .thenComparing(Map.Entry::getKey);
 
-    private final MapState<String, StoredItem> items;
+    private final CachedMapState<String, StoredItem> items;
     private final ValueState<Integer> count;
-    private final ValueState<Long> nextSweep;
+    private final CachedValueState<Long> nextSweep;
     private final Appointments appointments;
     private final RecentIds recentIds;
     private final Duration timeToLive;
     private final int maximumItems;
 
-    CustomerItems(RuntimeContext context, Duration timeToLive, int maximumItems) {
-        this.items = context.getMapState(
+    CustomerItems(RuntimeContext context, StateCache cache, Duration timeToLive, int maximumItems) {
+        this.items = cache.mapState(
                 new MapStateDescriptor<>("items", context.createSerializer(Types.STRING), new PlannedItemSerializer()));
         this.count = context.getState(countDescriptor());
         this.appointments = new Appointments(context);
-        this.nextSweep = context.getState(new ValueStateDescriptor<>("timer", Types.LONG));
-        this.recentIds = new RecentIds(context);
+        this.nextSweep = cache.valueState(new ValueStateDescriptor<>("timer", Types.LONG));
+        this.recentIds = new RecentIds(cache);
         this.timeToLive = timeToLive;
         this.maximumItems = maximumItems;
     }
@@ -117,7 +119,7 @@ final class CustomerItems {
     }
 
     void remove(String itemId, TimerService timers) throws Exception {
-        if (items.contains(itemId)) {
+        if (items.get(itemId) != null) {
             items.remove(itemId);
             appointments.cancel(itemId, timers);
             count.update(size() - 1);

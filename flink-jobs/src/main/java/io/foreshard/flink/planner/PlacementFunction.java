@@ -14,6 +14,7 @@ import io.foreshard.core.placement.PlacementDecision.Move;
 import io.foreshard.core.placement.Standings;
 import io.foreshard.flink.queries.Erasures;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
@@ -55,9 +56,11 @@ final class PlacementFunction
 
     private final PlannerSettings settings;
     private final long submittedMillis;
+    private final int cacheCapacity;
 
     private transient PopulationState population;
     private transient OperatorDemands demands;
+    private transient StateCache cache;
     private transient CustomerItems items;
     private transient PlacementDecider decider;
     private transient ItemIntake intake;
@@ -76,9 +79,10 @@ final class PlacementFunction
     }
 
     /** @param submittedMillis the clock time at which the job was submitted */
-    PlacementFunction(PlannerSettings settings, long submittedMillis) {
+    PlacementFunction(PlannerSettings settings, long submittedMillis, int cacheCapacity) {
         this.settings = settings;
         this.submittedMillis = submittedMillis;
+        this.cacheCapacity = cacheCapacity;
     }
 
     @Override
@@ -98,7 +102,8 @@ final class PlacementFunction
 
     @Override
     public void open(OpenContext context) {
-        items = new CustomerItems(getRuntimeContext(), settings.itemTimeToLive(), settings.maximumItems());
+        cache = new StateCache(getRuntimeContext(), cacheCapacity);
+        items = new CustomerItems(getRuntimeContext(), cache, settings.itemTimeToLive(), settings.maximumItems());
         MoveUnit unit = settings.planner().groupMoves() ? MoveUnit.GROUP : MoveUnit.ITEM;
         decider = PlacementDecider.of(settings.placement(), demands.constraints(), population.population(), unit);
         intake = new ItemIntake(settings.topology(), decider);
@@ -126,7 +131,8 @@ final class PlacementFunction
             return;
         }
         if (mode(Instant.ofEpochMilli(watermark), context.currentProcessingTime()) == Dispatch.Mode.ACT) {
-            context.applyToKeyedState(CustomerItems.countDescriptor(), (customer, count) -> reviewAdvice(context, out));
+            context.applyToKeyedState(
+                    CustomerItems.countDescriptor(), (customer, count) -> reviewAdvice(customer, context, out));
             review.complete();
         }
     }
@@ -135,7 +141,8 @@ final class PlacementFunction
      * Decides again about the advised items of the current customer. A long run is reported only when it has doubled, so the next record about a busy item may
      * be hours away. Only a broadcast record can reach all customers, and the executors send the partitions' statuses every few seconds.
      */
-    private void reviewAdvice(Context context, Collector<MigrationRequest> out) throws Exception {
+    private void reviewAdvice(String customerId, Context context, Collector<MigrationRequest> out) throws Exception {
+        cache.setCurrentKey(customerId);
         for (String itemId : items.movable()) {
             PlannedItem item = items.find(itemId).orElseThrow();
             item.placement().withdrawHint(); // it may only have been logged
@@ -155,6 +162,7 @@ final class PlacementFunction
     @Override
     public void processElement(PlannerRecord record, ReadOnlyContext context, Collector<MigrationRequest> out)
             throws Exception {
+        cache.setCurrentKey(context.getCurrentKey());
         if (record.value() instanceof MobilityScore score && confirmsResident(score)) {
             return;
         }
@@ -292,6 +300,7 @@ final class PlacementFunction
 
     @Override
     public void onTimer(long timestamp, OnTimerContext context, Collector<MigrationRequest> out) throws Exception {
+        cache.setCurrentKey(context.getCurrentKey());
         long watermark = context.currentWatermark();
         if (watermark == Long.MAX_VALUE) {
             return; // the job is being drained: the end of time is no time to plan for

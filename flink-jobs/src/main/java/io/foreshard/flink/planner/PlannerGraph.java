@@ -1,6 +1,7 @@
 package io.foreshard.flink.planner;
 
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.topics.JobWiring;
 import io.foreshard.flink.topics.RecordSource;
 import io.foreshard.flink.wire.Outgoing;
@@ -81,13 +82,13 @@ public final class PlannerGraph {
                 .union(
                         scores(),
                         wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),
-                        timed(itemChanges(), "shard map"),
+                        wiring.unbuffered(timed(itemChanges(), "shard map")),
                         wiring.unbuffered(timed(migrations, "migrations")),
                         wiring.unbuffered(wrapped(Queries.read(wiring), "queries")));
         return records.keyBy(PlannerRecord::customerId, Types.STRING)
                 .connect(demands.broadcast(OperatorDemands.POLICIES, OperatorDemands.STATUSES))
                 .process(
-                        new PlacementFunction(settings, System.currentTimeMillis()),
+                        new PlacementFunction(settings, System.currentTimeMillis(), StateCache.CAPACITY),
                         RecordType.ofRecord(MigrationRequest.class))
                 .name("placement")
                 .uid("placement");

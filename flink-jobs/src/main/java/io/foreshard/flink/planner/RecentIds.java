@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 import static org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO;
 
 import io.foreshard.core.StableHash;
+import io.foreshard.flink.state.CachedMapState;
+import io.foreshard.flink.state.CachedValueState;
+import io.foreshard.flink.state.StateCache;
 import java.nio.ByteBuffer;
-import org.apache.flink.api.common.functions.RuntimeContext;
-import org.apache.flink.api.common.state.MapState;
 import org.apache.flink.api.common.state.MapStateDescriptor;
-import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
 
@@ -27,13 +27,12 @@ final class RecentIds {
     private static final int PAGES = CAPACITY / IDS_PER_PAGE;
     private static final byte[] NO_IDS = {};
 
-    private final ValueState<byte[]> openPage;
-    private final MapState<Byte, byte[]> fullPages;
+    private final CachedValueState<byte[]> openPage;
+    private final CachedMapState<Byte, byte[]> fullPages;
 
-    RecentIds(RuntimeContext context) {
-        openPage = context.getState(new ValueStateDescriptor<>("recent-ids", BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
-        fullPages = context.getMapState(
-                new MapStateDescriptor<>("earlier-ids", Types.BYTE, BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+    RecentIds(StateCache cache) {
+        openPage = cache.valueState(new ValueStateDescriptor<>("recent-ids", BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
+        fullPages = cache.mapState(new MapStateDescriptor<>("earlier-ids", Types.BYTE, BYTE_PRIMITIVE_ARRAY_TYPE_INFO));
     }
 
     boolean contains(String id) throws Exception {
@@ -55,14 +54,14 @@ final class RecentIds {
                 .array());
     }
 
-    void clear() {
+    void clear() throws Exception {
         openPage.clear();
         fullPages.clear();
     }
 
     private boolean isInFullPage(long hash) throws Exception {
-        for (byte[] page : fullPages.values()) {
-            if (holds(page, hash)) {
+        for (byte place = 0; place < PAGES; place++) {
+            if (holds(requireNonNullElse(fullPages.get(place), NO_IDS), hash)) {
                 return true;
             }
         }

@@ -12,14 +12,16 @@ import java.util.List;
  *
  * @param watermarkInterval how often each source advances event time
  * @param accessFetchWait how long the broker collects accesses for one fetch
+ * @param bookkeepingWait how long records are collected that no decision waits for
  */
-public record JobPace(Duration watermarkInterval, Duration accessFetchWait) {
+public record JobPace(Duration watermarkInterval, Duration accessFetchWait, Duration bookkeepingWait) {
 
     private static final Duration WATERMARK_INTERVAL = Duration.ofSeconds(1);
 
     /** A traveller waits for this, so the planner passes runs on without the 100 ms of Flink's buffers. */
     private static final Duration ACCESS_FETCH_WAIT = Duration.ofMillis(150);
 
+    private static final Duration BOOKKEEPING_WAIT = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(50);
 
     /** A partition's silence is measured between watermarks, and must not be mistaken for the pause between two fetches. */
@@ -33,7 +35,10 @@ public record JobPace(Duration watermarkInterval, Duration accessFetchWait) {
                 WATERMARK_INTERVAL,
                 configuration.analyzer().window().dividedBy(WATERMARKS_PER_WAIT),
                 configuration.analyzer().lateness().dividedBy(WATERMARKS_PER_WAIT)));
-        return new JobPace(interval(watermarks, configuration), interval(ACCESS_FETCH_WAIT, configuration));
+        return new JobPace(
+                interval(watermarks, configuration),
+                interval(ACCESS_FETCH_WAIT, configuration),
+                interval(BOOKKEEPING_WAIT, configuration));
     }
 
     private static Duration interval(Duration usual, ForeshardConfiguration configuration) {

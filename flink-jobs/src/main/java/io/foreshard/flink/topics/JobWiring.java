@@ -62,6 +62,7 @@ public final class JobWiring {
     private final String job;
     private final DeliveryGuarantee delivery;
     private final JobSecrets secrets;
+    private final JobPace pace;
     private final Map<String, String> client;
     private final List<DataStream<DeadLetter>> deadLetters = new ArrayList<>();
 
@@ -80,6 +81,7 @@ public final class JobWiring {
         this.job = job;
         this.delivery = delivery;
         this.secrets = secrets;
+        this.pace = JobPace.of(configuration);
         this.client = secrets.forGraph(clientProperties(configuration));
     }
 
@@ -114,10 +116,14 @@ public final class JobWiring {
      * wakes up ten times per second to flush it. A cluster's own buffer timeout comes first.
      */
     public <T> SingleOutputStreamOperator<T> unbuffered(SingleOutputStreamOperator<T> operator) {
+        return bufferedFor(Duration.ZERO, operator);
+    }
+
+    private <T> SingleOutputStreamOperator<T> bufferedFor(Duration timeout, SingleOutputStreamOperator<T> operator) {
         ReadableConfig cluster = environment.getConfiguration();
         boolean chosen = cluster.getOptional(ExecutionOptions.BUFFER_TIMEOUT).isPresent()
                 || !cluster.get(ExecutionOptions.BUFFER_TIMEOUT_ENABLED);
-        return chosen ? operator : operator.setBufferTimeout(0);
+        return chosen ? operator : operator.setBufferTimeout(timeout.toMillis());
     }
 
     /** The good records of a topic; the others go to the dead letters. */
@@ -142,7 +148,8 @@ public final class JobWiring {
                 .setParallelism(incoming.getParallelism())
                 .uid("accept-" + name);
         deadLetters.add(accepted.getSideOutput(AcceptRecords.DEAD_LETTERS));
-        return timing == null ? unbuffered(accepted) : accepted;
+        // Accesses stay in this task to be counted. Only dead letters and the counts for the status leave it here.
+        return timing == null ? unbuffered(accepted) : bufferedFor(pace.bookkeepingWait(), accepted);
     }
 
     /** The records of a topic, decoded and nothing more: the least that any job has to do that reads it. */
@@ -218,7 +225,7 @@ public final class JobWiring {
         List<String> topics = new ArrayList<>(List.of(configuration.kafka().name(source.topic())));
         topics.addAll(source.furtherTopics());
         return KafkaSource.<Incoming<T>>builder()
-                .setProperties(toProperties(source.timingOrNull() == null ? immediately() : inBatches()))
+                .setProperties(toProperties(fetchProperties(source)))
                 .setGroupId(clientName())
                 .setClientIdPrefix(job + "-" + source.topic().topicName())
                 .setTopics(topics)
@@ -231,6 +238,14 @@ public final class JobWiring {
                 .build();
     }
 
+    /** An anomaly reaches the planner's decisions through its score, so nothing waits for that topic. */
+    private Map<String, String> fetchProperties(RecordSource<?> source) {
+        if (source.topic() == Topic.ACCESS_ANOMALIES) {
+            return inBatches(pace.bookkeepingWait());
+        }
+        return source.timingOrNull() == null ? immediately() : inBatches(pace.accessFetchWait());
+    }
+
     /** A longer wait would delay records if the user asks for a minimum of bytes, and might exceed the user's own timeout. */
     private Map<String, String> immediately() {
         Map<String, String> properties = new HashMap<>(client);
@@ -240,9 +255,7 @@ public final class JobWiring {
         return properties;
     }
 
-    /** Where records come without end; changes of a map are fetched immediately. */
-    private Map<String, String> inBatches() {
-        Duration wait = JobPace.of(configuration).accessFetchWait();
+    private Map<String, String> inBatches(Duration wait) {
         Map<String, String> properties = new HashMap<>(client);
         properties.putIfAbsent("fetch.min.bytes", Integer.toString(FETCH_BYTES));
         properties.putIfAbsent("max.partition.fetch.bytes", Integer.toString(2 * FETCH_BYTES));
@@ -255,7 +268,8 @@ public final class JobWiring {
             RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
         String topic = configuration.kafka().name(sink.topic());
         Properties properties = toProperties(ProducerSettings.reliable(client));
-        properties.setProperty("linger.ms", Long.toString(LINGER.toMillis()));
+        Duration linger = sink.topic() == Topic.PLACEMENT_LEDGER ? pace.bookkeepingWait() : LINGER;
+        properties.setProperty("linger.ms", Long.toString(linger.toMillis()));
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
         properties.setProperty("transaction.timeout.ms", Long.toString(TRANSACTION_TIMEOUT.toMillis()));

@@ -5,6 +5,7 @@ import io.foreshard.analysis.AnalyzerSettings;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.Origin;
 import io.foreshard.flink.wire.Outgoing;
 import io.foreshard.flink.wire.OutgoingCodec;
@@ -45,6 +46,7 @@ import org.apache.flink.util.OutputTag;
 public final class AnalysisHarness implements AutoCloseable {
 
     static final long HOUR = 3_600_000;
+    static final int NO_CACHE = 0;
 
     /** A whole hour, and midnight. */
     public static final long START = 20_000L * 24 * HOUR;
@@ -64,7 +66,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     static AnalysisHarness open(ForeshardConfiguration configuration) throws Exception {
-        return open(create(configuration, 0, new HashMapStateBackend(), StateLayout.SPLIT));
+        return open(create(configuration, 0, new HashMapStateBackend(), StateLayout.SPLIT, StateCache.CAPACITY));
     }
 
     private static AnalysisHarness open(AnalysisHarness created) throws Exception {
@@ -74,16 +76,18 @@ public final class AnalysisHarness implements AutoCloseable {
 
     /** With state in RocksDB, which keeps copies: what is changed and not put back is lost. */
     static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
-        return open(settings, new EmbeddedRocksDBStateBackend(), StateLayout.SPLIT);
+        return open(settings, new EmbeddedRocksDBStateBackend(), StateLayout.SPLIT, NO_CACHE);
     }
 
-    static AnalysisHarness open(Map<String, ?> settings, StateBackend state, StateLayout layout) throws Exception {
-        return open(create(TestConfiguration.with(settings), 0, state, layout));
+    static AnalysisHarness open(Map<String, ?> settings, StateBackend state, StateLayout layout, int cacheCapacity)
+            throws Exception {
+        return open(create(TestConfiguration.with(settings), 0, state, layout, cacheCapacity));
     }
 
     /** Closes this instance, and returns one that continues from its snapshot. */
-    AnalysisHarness restart(Map<String, ?> settings, StateBackend state, StateLayout layout) throws Exception {
-        AnalysisHarness next = create(TestConfiguration.with(settings), offset, state, layout);
+    AnalysisHarness restart(Map<String, ?> settings, StateBackend state, StateLayout layout, int cacheCapacity)
+            throws Exception {
+        AnalysisHarness next = create(TestConfiguration.with(settings), offset, state, layout, cacheCapacity);
         next.harness.initializeState(snapshot());
         next.harness.open();
         next.clock(harness.getProcessingTime());
@@ -100,7 +104,8 @@ public final class AnalysisHarness implements AutoCloseable {
     static AnalysisHarness restore(
             ForeshardConfiguration configuration, OperatorSubtaskState state, long offset, long clock)
             throws Exception {
-        AnalysisHarness restored = create(configuration, offset, new HashMapStateBackend(), StateLayout.SPLIT);
+        AnalysisHarness restored =
+                create(configuration, offset, new HashMapStateBackend(), StateLayout.SPLIT, StateCache.CAPACITY);
         restored.harness.initializeState(state);
         restored.harness.open();
         restored.clock(clock);
@@ -108,12 +113,17 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     private static AnalysisHarness create(
-            ForeshardConfiguration configuration, long offset, StateBackend state, StateLayout layout)
+            ForeshardConfiguration configuration,
+            long offset,
+            StateBackend state,
+            StateLayout layout,
+            int cacheCapacity)
             throws Exception {
         AnalyzerSettings given = AnalyzerSettings.of(configuration);
         var harness = new KeyedTwoInputStreamOperatorTestHarness<String, Signal, Directive, Outgoing<MobilityScore>>(
                 new CoBroadcastWithKeyedOperator<>(
-                        new ItemAnalysis(given, HomeSource.of(configuration), layout), List.of(Directives.states())),
+                        new ItemAnalysis(given, HomeSource.of(configuration), layout, cacheCapacity),
+                        List.of(Directives.states())),
                 Signal::customerId,
                 null,
                 BasicTypeInfo.STRING_TYPE_INFO,

@@ -25,7 +25,7 @@ import org.apache.flink.state.rocksdb.EmbeddedRocksDBStateBackend;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The split state gives the same records, in the same order and hour, as state that every access reads and writes whole. */
+/** The split and cached state gives the same records, in the same order and hour, as state that every access reads and writes whole. */
 class StateLayoutPropertyTest {
 
     private static final int HOURS = 240;
@@ -87,6 +87,11 @@ class StateLayoutPropertyTest {
                 "only " + kinds);
     }
 
+    /** The reference has no cache. The other one is so small that entries come and go. */
+    private static int cacheCapacityOf(StateLayout layout) {
+        return layout == StateLayout.WHOLE ? AnalysisHarness.NO_CACHE : 24;
+    }
+
     private static Map<String, String> settingsFrom(int hour, long seed) {
         Map<String, String> settings = new HashMap<>(MixedTraffic.SETTINGS);
         if (hour == HOURS - HOURS_PER_START) {
@@ -99,11 +104,12 @@ class StateLayoutPropertyTest {
             throws Exception {
         MixedTraffic traffic = new MixedTraffic(seed);
         List<Object> outputs = new ArrayList<>();
-        AnalysisHarness analysis = AnalysisHarness.open(MixedTraffic.SETTINGS, backend.get(), first);
+        AnalysisHarness analysis =
+                AnalysisHarness.open(MixedTraffic.SETTINGS, backend.get(), first, cacheCapacityOf(first));
         try {
             for (int hour = 0; hour < HOURS; hour++) {
                 if (hour > 0 && hour % HOURS_PER_START == 0) {
-                    analysis = analysis.restart(settingsFrom(hour, seed), backend.get(), later);
+                    analysis = analysis.restart(settingsFrom(hour, seed), backend.get(), later, cacheCapacityOf(later));
                 }
                 traffic.sendHour(analysis, hour);
                 outputs.addAll(analysis.takeAll());

@@ -4,6 +4,7 @@ import io.foreshard.core.ItemId;
 import io.foreshard.flink.TestConfiguration;
 import io.foreshard.flink.Turns;
 import io.foreshard.flink.queries.Queries;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.flink.wire.RecordType;
 import io.foreshard.schemas.CustomerQuery;
 import io.foreshard.schemas.CustomerReport;
@@ -42,16 +43,17 @@ public final class PlacementHarness implements AutoCloseable {
     private final KeyedBroadcastOperatorTestHarness<String, PlannerRecord, PlannerRecord, MigrationRequest> harness;
 
     private PlacementHarness(Map<String, ?> settings, Instant submitted) throws Exception {
-        this(settings, submitted, new HashMapStateBackend());
+        this(settings, submitted, new HashMapStateBackend(), StateCache.CAPACITY);
     }
 
-    private PlacementHarness(Map<String, ?> settings, Instant submitted, StateBackend backend) throws Exception {
+    private PlacementHarness(Map<String, ?> settings, Instant submitted, StateBackend backend, int cacheCapacity)
+            throws Exception {
         Map<String, Object> all = new HashMap<>(settings);
         all.putIfAbsent("controlGroup.share", 0.2);
         all.putIfAbsent("planner.leadTime", "2h");
         PlannerSettings given = PlannerSettings.of(TestConfiguration.with(all));
         var operator = new CoBroadcastWithKeyedOperator<>(
-                new PlacementFunction(given, submitted.toEpochMilli()),
+                new PlacementFunction(given, submitted.toEpochMilli(), cacheCapacity),
                 List.of(OperatorDemands.POLICIES, OperatorDemands.STATUSES));
         harness = new KeyedBroadcastOperatorTestHarness<>(
                 operator, PlannerRecord::customerId, BasicTypeInfo.STRING_TYPE_INFO, 1, 1, 0);
@@ -65,8 +67,8 @@ public final class PlacementHarness implements AutoCloseable {
         return opened;
     }
 
-    static PlacementHarness openOn(StateBackend backend) throws Exception {
-        PlacementHarness opened = new PlacementHarness(Map.of(), Instant.EPOCH, backend);
+    static PlacementHarness openOn(StateBackend backend, int cacheCapacity) throws Exception {
+        PlacementHarness opened = new PlacementHarness(Map.of(), Instant.EPOCH, backend, cacheCapacity);
         opened.harness.open();
         return opened;
     }

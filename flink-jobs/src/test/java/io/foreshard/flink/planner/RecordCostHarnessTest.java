@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.foreshard.core.ItemId;
 import io.foreshard.flink.StateTraffic;
 import io.foreshard.flink.TestCustomers;
+import io.foreshard.flink.state.StateCache;
 import io.foreshard.schemas.AccessRun;
 import io.foreshard.schemas.QueryKind;
 import java.time.Duration;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** Counts the bytes that the planner reads and writes in RocksDB, its timers included. They grow neither with a customer's items nor with an item's age. */
 class RecordCostHarnessTest {
+
+    private static final int NO_CACHE = 0;
 
     private static final ItemId ITEM = new ItemId(TestCustomers.treated("tenant"), "doc");
     private static final int MANY = 5_000;
@@ -47,7 +50,7 @@ class RecordCostHarnessTest {
     void aRunAtHomeCostsTheSameForLargeAndOldCustomers() throws Exception {
         long small = bytesOf(atHome(1, DAY), harness -> harness.read(longRun(0)));
         StateTraffic traffic = new StateTraffic();
-        try (PlacementHarness harness = PlacementHarness.openOn(traffic.backend())) {
+        try (PlacementHarness harness = PlacementHarness.openOn(traffic.backend(), NO_CACHE)) {
             atHome(MANY, SIX_WEEKS).feed(harness);
             for (int number = 0; number < RecentIds.CAPACITY; number++) {
                 long before = traffic.bytes();
@@ -84,6 +87,31 @@ class RecordCostHarnessTest {
         assertWithinTwice(bytesOf(atHome(10, DAY), silence) / 10, bytesOf(atHome(500, DAY), silence) / 500);
     }
 
+    @Test
+    void theCacheSavesReadsAndChangesNoDecision() throws Exception {
+        StateTraffic plainTraffic = new StateTraffic();
+        StateTraffic cachedTraffic = new StateTraffic();
+        try (PlacementHarness plain = PlacementHarness.openOn(plainTraffic.backend(), NO_CACHE);
+                PlacementHarness cached = PlacementHarness.openOn(cachedTraffic.backend(), StateCache.CAPACITY)) {
+            travelAndEraseOne(plain);
+            travelAndEraseOne(cached);
+
+            assertFalse(plain.requests().isEmpty());
+            assertEquals(plain.requests(), cached.requests());
+            assertEquals(plain.hints(), cached.hints());
+            assertEquals(plain.ledger(), cached.ledger());
+            assertTrue(cachedTraffic.bytes() < plainTraffic.bytes());
+        }
+    }
+
+    /** Both customers have an item of the same name. */
+    private static void travelAndEraseOne(PlacementHarness harness) throws Exception {
+        List<ItemId> items = List.of(ITEM, new ItemId(TestCustomers.treated("neighbour"), ITEM.itemId()));
+        harness.turns(items, HOME, EPOCH, MIDNIGHT.minus(DAY.multipliedBy(5)), MIDNIGHT);
+        harness.ask(QueryKind.ERASE, ITEM.customerId());
+        harness.turns(items, HOME, EPOCH, MIDNIGHT, MIDNIGHT.plus(DAY.multipliedBy(3)));
+    }
+
     private static Feeding atHome(int items, Duration age) {
         return harness -> {
             Instant start = MIDNIGHT.minus(age);
@@ -117,7 +145,7 @@ class RecordCostHarnessTest {
 
     private static long bytesOf(Feeding history, Feeding measured) throws Exception {
         StateTraffic traffic = new StateTraffic();
-        try (PlacementHarness harness = PlacementHarness.openOn(traffic.backend())) {
+        try (PlacementHarness harness = PlacementHarness.openOn(traffic.backend(), NO_CACHE)) {
             history.feed(harness);
             long before = traffic.bytes();
             measured.feed(harness);

@@ -46,11 +46,8 @@ class WakeUpsTest {
     @Test
     void onlyConnectionsThatCanCarryManyRecordsHaveAThreadToFlushThem() {
         assertEquals(
-                Set.of("access-logs: accept", "accesses", "map changes"),
-                buffering(AccessPatternAnalyzer.JOB, new Configuration()));
-        assertEquals(
-                Set.of("scores: event time", "shard map: event time"),
-                buffering(MigrationPlanner.JOB, new Configuration()));
+                Set.of("access-logs: accept", "accesses"), buffering(AccessPatternAnalyzer.JOB, new Configuration()));
+        assertEquals(Set.of("scores: event time"), buffering(MigrationPlanner.JOB, new Configuration()));
     }
 
     @Test

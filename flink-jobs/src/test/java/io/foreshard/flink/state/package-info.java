@@ -1,0 +1,4 @@
+@NullUnmarked
+package io.foreshard.flink.state;
+
+import org.jspecify.annotations.NullUnmarked;
