@@ -148,6 +148,12 @@ final class SidecarProcess implements Service {
      */
     SidecarProcess(ForeshardConfiguration configuration, Region region, InstantSource clock)
             throws InterruptedException {
+        this(configuration, region, clock, LEASE);
+    }
+
+    /** @param leaseTime for how long this process keeps its elected roles without an answer from etcd */
+    SidecarProcess(ForeshardConfiguration configuration, Region region, InstantSource clock, Duration leaseTime)
+            throws InterruptedException {
         this.clock = clock;
         this.configuration = configuration;
         this.region = region;
@@ -170,7 +176,7 @@ final class SidecarProcess implements Service {
         Duration patience = FirstContact.patience(topology, region);
         boolean etcdAnswers =
                 FirstContact.awaitRule(map, configuration.etcd().endpointsFrom(region), partitions, patience);
-        SessionLease lease = resources.add(new SessionLease(etcd, LEASE, LEASE_MARGIN).startInBackground());
+        SessionLease lease = resources.add(new SessionLease(etcd, leaseTime, LEASE_MARGIN).startInBackground());
         metrics.watch(region, lease);
         Set<PartitionId> reached =
                 FirstContact.initialize(partitions, map.rule().orElseThrow(), etcdAnswers, patience);

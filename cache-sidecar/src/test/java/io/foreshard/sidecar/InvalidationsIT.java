@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.Region;
 import io.foreshard.partitions.redis.CachedCopies;
@@ -40,8 +41,10 @@ class InvalidationsIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final Resources RESOURCES = new Resources();
 
+    /** The usual lease can lapse on a busy machine. The publisher then repeats its whole log, and each repeated change is one more invalidation. */
+    private static final Duration LONG_LEASE = Duration.ofMinutes(2);
+
     private static SidecarWorld world;
-    private static SidecarProcess usSidecar;
     private static Jedis eu;
     private static Jedis us;
     private static Jedis euCache;
@@ -53,8 +56,7 @@ class InvalidationsIT {
         euCache = connect(world.euCache.port());
         usCache = connect(world.usCache.port());
         eu = connect(RESOURCES.add(sidecar(SidecarWorld.EU)).server().address().getPort());
-        usSidecar = RESOURCES.add(sidecar(SidecarWorld.US));
-        us = connect(usSidecar.server().address().getPort());
+        us = connect(RESOURCES.add(sidecar(SidecarWorld.US)).server().address().getPort());
         await("the first write", SOON, () -> reply(() -> eu.set("warm:up", "1")).equals("OK"));
         awaitKeeper(euCache);
         awaitKeeper(usCache);
@@ -66,11 +68,15 @@ class InvalidationsIT {
     }
 
     private static SidecarProcess sidecar(Region region) throws InterruptedException {
-        var document = world.document()
+        return new SidecarProcess(configuration(), region, InstantSource.system(), LONG_LEASE);
+    }
+
+    private static ForeshardConfiguration configuration() {
+        return world.document()
                 .set("sidecar.keyRules", List.of("{keys: *:kept, staleIfError: 1h}"))
                 .set("sidecar.requestTimeout", Duration.ofSeconds(20))
-                .set("sidecar.standingCopies.memory", "128KiB");
-        return new SidecarProcess(document.toConfiguration(Map.of()), region, InstantSource.system());
+                .set("sidecar.standingCopies.memory", "128KiB")
+                .toConfiguration(Map.of());
     }
 
     private static Jedis connect(int port) {
@@ -252,12 +258,15 @@ class InvalidationsIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void without_etcd_a_deleted_value_leaves_the_redis() throws Exception {
+        SidecarProcess withUsualLease =
+                RESOURCES.add(new SidecarProcess(configuration(), SidecarWorld.US, InstantSource.system()));
+        awaitFollower(withUsualLease);
         String key = keyWithOldCopy("dora%d:cart");
         usCache.persist("fsc:" + key);
         // The keeper fails from here on, so the deletion also falls into the time before the lease ends.
         usCache.aclSetUser("default", "-hget");
         eu.del(key);
-        awaitFollower(usSidecar);
+        awaitFollower(withUsualLease);
         world.etcd.pause();
         try {
             await("the invalidation", SOON, () -> !hasOldCopy(key));
