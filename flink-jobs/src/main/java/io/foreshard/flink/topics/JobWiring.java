@@ -240,7 +240,7 @@ public final class JobWiring {
 
     /** An anomaly reaches the planner's decisions through its score, so nothing waits for that topic. */
     private Map<String, String> fetchProperties(RecordSource<?> source) {
-        if (source.topic() == Topic.ACCESS_ANOMALIES) {
+        if (source.topic() == Topic.ACCESS_ANOMALIES && !client.containsKey("request.timeout.ms")) {
             return inBatches(pace.bookkeepingWait());
         }
         return source.timingOrNull() == null ? immediately() : inBatches(pace.accessFetchWait());
@@ -268,7 +268,7 @@ public final class JobWiring {
             RecordSink<T> sink, RecordSink.Packing<E, T> packing, DeliveryGuarantee guarantee) {
         String topic = configuration.kafka().name(sink.topic());
         Properties properties = toProperties(ProducerSettings.reliable(client));
-        Duration linger = sink.topic() == Topic.PLACEMENT_LEDGER ? pace.bookkeepingWait() : LINGER;
+        Duration linger = lingerOf(sink.topic(), client, pace);
         properties.setProperty("linger.ms", Long.toString(linger.toMillis()));
         properties.setProperty("batch.size", Integer.toString(BATCH_BYTES));
         properties.setProperty("max.request.size", Integer.toString(2 * 1024 * 1024));
@@ -279,6 +279,12 @@ public final class JobWiring {
                 .setDeliveryGuarantee(guarantee)
                 .setTransactionalIdPrefix(clientName() + "-" + topic)
                 .build();
+    }
+
+    /** Kafka refuses to start a producer if the user's delivery timeout does not cover both the wait and a request. */
+    static Duration lingerOf(Topic topic, Map<String, String> client, JobPace pace) {
+        boolean mayWait = topic == Topic.PLACEMENT_LEDGER && !client.containsKey("delivery.timeout.ms");
+        return mayWait ? pace.bookkeepingWait() : LINGER;
     }
 
     /** Flink reads the clients' metrics itself; beans of a job that was restarted in the same process would collide. */
