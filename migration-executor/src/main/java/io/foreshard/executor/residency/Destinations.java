@@ -3,6 +3,7 @@ package io.foreshard.executor.residency;
 import io.foreshard.configuration.ForeshardConfiguration;
 import io.foreshard.controlplane.controls.OperatorControls;
 import io.foreshard.core.PartitionId;
+import io.foreshard.core.relocation.Relocation;
 import io.foreshard.core.relocation.Targets;
 import io.foreshard.executor.run.StoreStatus;
 import io.foreshard.executor.run.Stores;
@@ -27,6 +28,16 @@ public record Destinations(
             StoreStatus status = stores.status(partition);
             return new Relocations.Space(status.reachable(), status.bytes());
         });
+    }
+
+    /** Applies the operators' holds and pauses. A round can fill a partition within a minute, so a target with a capacity is measured while moves go there. */
+    public Relocation admit(Relocation relocation) {
+        Relocation admitted = relocations().unlessStopped(relocation);
+        if (admitted instanceof Relocation.Wanted move
+                && configuration.partition(move.target()).orElseThrow().capacityBytes() > 0) {
+            stores.expectGrowth(move.target());
+        }
+        return admitted;
     }
 
     Targets targets() {

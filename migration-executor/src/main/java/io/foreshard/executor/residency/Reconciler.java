@@ -78,7 +78,7 @@ final class Reconciler implements AutoCloseable {
     /** @param migrations is closed together with this */
     static Reconciler of(Destinations destinations, EtcdClient etcd, Migrations migrations, BooleanSupplier continues) {
         return new Reconciler(
-                relocation -> destinations.relocations().unlessStopped(relocation),
+                destinations::admit,
                 new StoredCustomers(etcd, destinations.stores().byPartition()),
                 migrations,
                 continues);

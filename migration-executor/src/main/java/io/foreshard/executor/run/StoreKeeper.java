@@ -2,6 +2,7 @@ package io.foreshard.executor.run;
 
 import io.foreshard.core.DefaultRule;
 import io.foreshard.core.store.PartitionStore;
+import io.foreshard.core.store.StoreException;
 import io.foreshard.partitions.AsyncPartitionStore;
 import io.foreshard.runtime.Task;
 import io.foreshard.workflows.recovery.StoreGuard;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +23,10 @@ final class StoreKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreKeeper.class);
 
+    /** A move that was just requested needs a moment to arrive, so it causes this many measurements. */
+    private static final int MEASUREMENTS_AFTER_REQUEST = 5;
+
+    private final AtomicInteger measurementsDue = new AtomicInteger();
     private final StoreGuard guard;
     private final AsyncPartitionStore store;
     private final Supplier<Optional<DefaultRule>> rule;
@@ -48,6 +54,10 @@ final class StoreKeeper {
 
     StoreStatus status() {
         return status;
+    }
+
+    void expectGrowth() {
+        measurementsDue.set(MEASUREMENTS_AFTER_REQUEST);
     }
 
     Task task() {
@@ -79,9 +89,21 @@ final class StoreKeeper {
     private void probe() {
         Instant at = clock.instant();
         long start = System.nanoTime();
-        PartitionStore.Size size = store.recentSize();
+        PartitionStore.Size size = size();
         long micros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start);
         store.standbys().notePosition();
         status = new StoreStatus(store.id(), true, size.items(), size.bytes(), micros, at);
+    }
+
+    /** A locked table fails a measurement, and must not make the store look unreachable. */
+    private PartitionStore.Size size() {
+        if (measurementsDue.getAndUpdate(due -> Math.max(0, due - 1)) > 0) {
+            try {
+                return store.measureSize();
+            } catch (StoreException e) {
+                LOG.debug("partition {} could not be measured anew: {}", store.id(), e.getMessage());
+            }
+        }
+        return store.recentSize();
     }
 }

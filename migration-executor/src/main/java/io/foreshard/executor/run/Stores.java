@@ -61,6 +61,11 @@ public final class Stores implements AutoCloseable {
         return keeper == null ? StoreStatus.unknown(id) : keeper.status();
     }
 
+    /** Makes the next probes measure a store anew, whose size could otherwise be a minute old. */
+    public void expectGrowth(PartitionId id) {
+        Optional.ofNullable(keepers.get(id)).ifPresent(StoreKeeper::expectGrowth);
+    }
+
     /** The stores by partition. One that was not reached yet refuses calls itself. */
     public Map<PartitionId, AsyncPartitionStore> byPartition() {
         return keepers.values().stream()
