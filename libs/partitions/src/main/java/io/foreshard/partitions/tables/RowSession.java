@@ -33,9 +33,10 @@ public final class RowSession implements AutoCloseable {
             SELECT name, string_agg(quote_ident(key), ', ' ORDER BY key),
                 format('SELECT %s FROM foreshard_tables.old_row WHERE (table_group, customer, name) = (%L, %L, %L)',
                     string_agg(format('content ->> %L', key), ', ' ORDER BY key), table_group, customer, name)
-            FROM foreshard_tables.old_row r LEFT JOIN (SELECT table_group, name, position FROM foreshard_tables.member) m USING (table_group, name),
-                jsonb_object_keys(content) key
-            WHERE table_group = ? AND customer = ? AND number = 1 GROUP BY table_group, customer, name, position ORDER BY position""";
+            FROM (SELECT table_group, customer, name, min(number) FROM foreshard_tables.old_row WHERE table_group = ? AND customer = ? GROUP BY 1, 2, 3) first_row
+            LEFT JOIN (SELECT table_group, name, position FROM foreshard_tables.member) m USING (table_group, name),
+                jsonb_object_keys((SELECT content FROM foreshard_tables.old_row r WHERE (r.table_group, r.customer, r.name, r.number) = ROW(first_row.*))) key
+            GROUP BY table_group, customer, name, position ORDER BY position""";
 
     private final PartitionOptions options;
     private final PostgresPool pool;

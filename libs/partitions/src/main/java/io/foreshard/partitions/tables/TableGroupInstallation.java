@@ -73,7 +73,8 @@ public final class TableGroupInstallation implements AutoCloseable {
                     SELECT FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
                     WHERE d.deptype = 'n' AND o.identity !~ '(^| on )foreshard_tables[.]' AND (d.refclassid, d.refobjid) IN (
                         SELECT tableoid, oid FROM pg_proc WHERE pronamespace = 'foreshard_tables'::regnamespace
-                        UNION ALL SELECT 'pg_class'::regclass, to_regclass('foreshard_tables.away')))
+                        UNION ALL SELECT tableoid, oid FROM pg_class
+                        WHERE relnamespace = 'foreshard_tables'::regnamespace AND relname IN ('away', 'old_row', 'unpacked_row')))
                 THEN DROP SCHEMA foreshard_tables CASCADE; END IF;
             END $$;
             """;

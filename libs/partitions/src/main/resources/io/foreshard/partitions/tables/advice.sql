@@ -85,6 +85,12 @@ UNION ALL
         'let it show the same rows in all partitions, and erase customers at its source'
     FROM pg_foreign_table f JOIN pg_attribute a ON a.attrelid = f.ftrelid AND a.attname = $1 ->> 'key' AND a.attname <> 'id'
 UNION ALL
+    SELECT DISTINCT 'WARNING', format('%s reads foreshard_tables.unpacked_row, which has only some of the rows that are set aside', r.ev_class::regclass),
+        'create it again with foreshard_tables.old_row in that place'
+    FROM pg_class t JOIN pg_depend d ON (d.refclassid, d.refobjid) = (t.tableoid, t.oid) JOIN pg_rewrite r ON (r.tableoid, r.oid) = (d.classid, d.objid)
+    JOIN pg_class v ON v.oid = r.ev_class AND v.relnamespace <> t.relnamespace
+    WHERE t.relname = 'unpacked_row' AND t.relnamespace = to_regnamespace('foreshard_tables')
+UNION ALL
     SELECT 'WARNING', format('prepared transaction %s of %s keeps its customers from being migrated', gid, prepared), format('ROLLBACK PREPARED %L;', gid)
     FROM pg_prepared_xacts WHERE database = current_database() AND prepared < now() - interval '1 minute'
 UNION ALL

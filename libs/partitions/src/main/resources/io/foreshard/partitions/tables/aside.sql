@@ -57,8 +57,9 @@ DECLARE
     v_table regclass := (SELECT to_regclass(name) FROM foreshard_tables.member
         WHERE table_group = p_group AND (name = p_name OR to_regclass(name) = (p_layout ->> 'table')::oid) ORDER BY name = p_name DESC LIMIT 1);
     v_is_same boolean := v_table = (p_layout ->> 'table')::oid;
+    v_first bigint := (SELECT min(number) FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer AND name = p_name);
     v_held text[] := ARRAY(SELECT jsonb_object_keys(content)
-        FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer AND name = p_name AND number = 1);
+        FROM foreshard_tables.old_row WHERE table_group = p_group AND customer = p_customer AND name = p_name AND number = v_first);
 BEGIN
     IF v_held = '{}' THEN
         RETURN NULL;

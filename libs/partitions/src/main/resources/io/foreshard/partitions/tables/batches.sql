@@ -1,12 +1,21 @@
 -- How the rows of an old copy are stored. A record and an index entry for each row would write more log than the move itself, so they lie in batches,
 -- which PostgreSQL compresses. The view old_row shows them one by one, as repairs, exports and release 0.4 expect.
 
+-- In a session that has switched array_nulls off, each null would become the text NULL.
+CREATE OR REPLACE FUNCTION foreshard_tables.unpack_row(p_columns text[], p_row text) RETURNS jsonb LANGUAGE plpgsql IMMUTABLE COST 1 SET array_nulls = on AS $$
+BEGIN
+    RETURN jsonb_object(p_columns, p_row::text[]);
+END
+$$;
+
 -- The table old_row of release 0.4 becomes unpacked_row, and keeps its rows. This is no numbered step, because it has to commit together with the functions
 -- that stop inserting into it. A subscriber keeps the table as long as its publisher may send changes of it.
 DO $$
 DECLARE
     v_table pg_class := (SELECT c FROM pg_class c WHERE oid = 'foreshard_tables.old_row'::regclass);
     v_grant record;
+    v_views text[] := '{}';
+    v_view text;
 BEGIN
     IF v_table.relkind = 'v' THEN
         RETURN;
@@ -14,6 +23,12 @@ BEGIN
         CREATE TABLE IF NOT EXISTS foreshard_tables.unpacked_row (LIKE foreshard_tables.old_row INCLUDING ALL);
         RETURN;
     ELSIF to_regclass('foreshard_tables.unpacked_row') IS NULL THEN
+        -- The application's views would follow the table to its new name, and miss the batches.
+        v_views := ARRAY(
+            SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', c.oid::regclass, 'WITH (' || array_to_string(c.reloptions, ', ') || ')', pg_get_viewdef(c.oid))
+            FROM pg_class c WHERE c.relkind = 'v' AND c.relpersistence <> 't' AND c.oid IN (
+                SELECT ev_class FROM pg_rewrite r JOIN pg_depend ON (classid, objid) = (r.tableoid, r.oid)
+                WHERE refclassid = 'pg_class'::regclass AND refobjid = v_table.oid));
         ALTER TABLE foreshard_tables.old_row RENAME TO unpacked_row;
     ELSE
         -- A former subscriber has got these rows under the new name, unless its subscription was never refreshed.
@@ -26,12 +41,19 @@ BEGIN
     CREATE VIEW foreshard_tables.old_row AS
     SELECT table_group, customer, name, number, content FROM foreshard_tables.unpacked_row
     UNION ALL
-    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, jsonb_object(b.columns, r.texts::text[])
+    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, foreshard_tables.unpack_row(b.columns, r.texts)
     FROM foreshard_tables.old_batch b, unnest(b.packed) WITH ORDINALITY r (texts, place);
     EXECUTE format('ALTER TABLE foreshard_tables.old_batch OWNER TO %1$s; ALTER TABLE foreshard_tables.unpacked_row OWNER TO %1$s;'
         ' ALTER VIEW foreshard_tables.old_row OWNER TO %1$s', v_table.relowner::regrole);
     FOR v_grant IN SELECT privilege_type, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC') AS role FROM aclexplode(v_table.relacl) LOOP
         EXECUTE format('GRANT %s ON foreshard_tables.old_row, foreshard_tables.old_batch TO %s', v_grant.privilege_type, v_grant.role);
+    END LOOP;
+    FOREACH v_view IN ARRAY v_views LOOP
+        BEGIN
+            EXECUTE v_view;
+        EXCEPTION WHEN syntax_error_or_access_rule_violation OR feature_not_supported THEN
+            NULL; -- Another role owns it, or it needs a table. advice.sql warns of it.
+        END;
     END LOOP;
 END
 $$;
@@ -49,6 +71,8 @@ BEGIN
         v_rows := array_append(v_rows, v_row);
         v_bytes := v_bytes + octet_length(v_row);
         CONTINUE WHEN v_bytes < 262144;
+        -- A jsonb holds 256 MiB. A larger row could never be read again, so it fails here and stays in its table.
+        PERFORM foreshard_tables.unpack_row(v_columns, v_row) WHERE v_bytes > 200e6;
         INSERT INTO foreshard_tables.old_batch VALUES (p_group, p_customer, p_table, v_before, cardinality(v_rows), v_bytes, v_columns, v_rows);
         v_before := v_before + cardinality(v_rows);
         v_rows := '{}';
@@ -80,15 +104,16 @@ BEGIN
         WHERE (table_group, customer, name) = (OLD.table_group, OLD.customer, OLD.name) AND rows_before < OLD.number AND OLD.number <= rows_before + row_count
         RETURNING *)
     INSERT INTO foreshard_tables.unpacked_row
-    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, jsonb_object(b.columns, r.texts::text[]) FROM b, unnest(b.packed) WITH ORDINALITY r (texts, place);
-    DELETE FROM foreshard_tables.unpacked_row WHERE (table_group, customer, name, number) = (OLD.table_group, OLD.customer, OLD.name, OLD.number);
-    IF NOT FOUND THEN
-        RETURN NULL;
-    ELSIF TG_OP = 'DELETE' THEN
-        RETURN OLD;
+    SELECT b.table_group, b.customer, b.name, b.rows_before + r.place, foreshard_tables.unpack_row(b.columns, r.texts)
+    FROM b, unnest(b.packed) WITH ORDINALITY r (texts, place);
+    -- A row that was changed meanwhile is left alone, and not counted. The update is made in place, since an erasure that waits for it would miss a new row.
+    IF TG_OP = 'DELETE' THEN
+        DELETE FROM foreshard_tables.unpacked_row WHERE (table_group, customer, name, number, content) = ROW(OLD.*);
+        RETURN CASE WHEN FOUND THEN OLD END;
     END IF;
-    INSERT INTO foreshard_tables.unpacked_row VALUES (NEW.*);
-    RETURN NEW;
+    UPDATE foreshard_tables.unpacked_row SET (table_group, customer, name, number, content) = ROW(NEW.*)
+    WHERE (table_group, customer, name, number, content) = ROW(OLD.*);
+    RETURN CASE WHEN FOUND THEN NEW END;
 END
 $$;
 

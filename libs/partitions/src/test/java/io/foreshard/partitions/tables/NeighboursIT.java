@@ -195,10 +195,29 @@ class NeighboursIT {
     }
 
     @Test
-    void aRemovalKeepsTheViewsThatUseTheSchema() throws SQLException {
+    void anOldCopyIsForgottenWithTheRowThatIsJustBeingCorrected() throws Exception {
+        install(false);
+        assertEquals(Optional.empty(), regions.move("1", B).commit());
+        String correction = "UPDATE foreshard_tables.old_row SET content = content";
+        regions.run(A, "SELECT foreshard_tables.set_aside('g', '1', 0); " + correction);
+        try (Connection owner = regions.connect(A, "app")) {
+            Statements.run(owner, "BEGIN; " + correction);
+            FutureTask<String> deletion =
+                    new FutureTask<>(() -> regions.run(A, "SELECT foreshard_tables.forget_old_copy('g', '1')"));
+            new Thread(deletion).start();
+            await(owner, "SELECT count(*) FROM pg_locks WHERE NOT granted", "1");
+            Statements.run(owner, "COMMIT");
+            deletion.get();
+        }
+        assertEquals("0", regions.run(A, "SELECT count(*) FROM foreshard_tables.old_row"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"away", "old_row"})
+    void aRemovalKeepsTheViewsThatUseTheSchema(String view) throws SQLException {
         install(false);
         String hasSchema = "SELECT to_regnamespace('foreshard_tables') IS NOT NULL";
-        regions.run(A, "CREATE VIEW visitors AS SELECT customer FROM foreshard_tables.away");
+        regions.run(A, "CREATE VIEW visitors AS SELECT customer FROM foreshard_tables." + view);
         for (PartitionId id : TwoRegions.BOTH) {
             try (TableGroupInstallation installation = regions.installation(id, GROUP)) {
                 installation.remove();

@@ -130,6 +130,8 @@ class UpgradeIT {
             Remnant log = new Remnant(Remnant.Kind.ROWS, "public.audit_log");
             assertEquals(List.of(new Remnant(Remnant.Kind.EARLIER_INSTALLATION, "shop"), log), erasure.remnants(MOVED));
 
+            us.run("CREATE VIEW departed WITH (security_barrier) AS SELECT customer FROM foreshard_tables.old_row");
+            us.run("CREATE VIEW needs_a_table AS SELECT ctid AS place FROM foreshard_tables.old_row");
             us.install();
             assertEquals(List.of(log), erasure.remnants(MOVED));
             assertEquals(exported, us.export());
@@ -137,6 +139,11 @@ class UpgradeIT {
             // This compares the rows with the checksums that release 0.4 has recorded at their move.
             assertEquals("4", us.run(SET_ASIDE_AGAIN + "; " + BATCHES));
             assertEquals(exported, us.export());
+            assertEquals("9", us.run("SELECT count(*) FROM departed WHERE customer = '42'"));
+            assertEquals(
+                    "{security_barrier=true}", us.run("SELECT reloptions FROM pg_class WHERE relname = 'departed'"));
+            us.run("UPDATE foreshard_tables.old_row SET number = 100 WHERE number = 1");
+            assertEquals(exported, us.export(), "a correction may leave no row with the first number");
 
             for (ItemId item : List.of(MOVED, new ItemId("anna", "shop"))) {
                 assertTrue(erasure.close(item, 1000));

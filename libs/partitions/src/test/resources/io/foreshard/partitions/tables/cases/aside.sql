@@ -151,3 +151,23 @@ SELECT (count(DISTINCT number), (SELECT count(*) FROM foreshard_tables.old_batch
 --! back a
 --! expect a (299,"{150,151}",0)
 SELECT (count(*), ARRAY(SELECT id FROM (TABLE notes EXCEPT TABLE written) d ORDER BY id), (SELECT count(*) FROM foreshard_tables.old_row)) FROM notes;
+
+--! case a correction of old rows keeps their nulls whatever its settings, and may delete the first row
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int NOT NULL, id int PRIMARY KEY, title text, body text);
+--! a
+INSERT INTO notes VALUES (1, 1), (1, 2), (1, 3);
+--! install
+--! commit b
+--! aside a
+--! a
+SET array_nulls = off;
+UPDATE foreshard_tables.old_row SET content = content || '{"title": "new"}' WHERE number = 2;
+DELETE FROM foreshard_tables.old_row WHERE number = 1;
+RESET array_nulls;
+--! expect a 0
+SELECT count(content ->> 'body') FROM foreshard_tables.old_row;
+--! back a
+--! expect a (2,1,0)
+SELECT (count(*), count(title), count(body)) FROM notes;

@@ -180,3 +180,29 @@ UPDATE notes SET photo = lo_create(7001), scans = ARRAY[lo_create(7002), 9] WHER
 --! customer 2
 --! erasable a: leaves ROWS public.others, UNASSIGNED_OBJECTS pg_largeobject.
 --! warnings: the database has large objects
+
+--! case an erasure names a foreign table without reading it, and the check warns of it
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! both postgres
+CREATE FOREIGN DATA WRAPPER unreadable; CREATE SERVER archive FOREIGN DATA WRAPPER unreadable;
+CREATE FOREIGN TABLE public.letters (owner_id int) SERVER archive; CREATE FOREIGN TABLE public.rates (currency text) SERVER archive;
+GRANT SELECT ON public.letters, public.rates TO app;
+--! a
+INSERT INTO notes VALUES (1);
+--! install
+--! warnings: the foreign table letters has the column owner_id
+--! erasable a: leaves UNSEARCHABLE public.letters.
+--! both postgres
+DROP FOREIGN DATA WRAPPER unreadable CASCADE;
+
+--! case the check warns of a view that misses the old rows in batches
+--! group owner_id notes
+--! both
+CREATE TABLE notes (owner_id int PRIMARY KEY);
+--! install
+--! warnings
+--! a
+CREATE MATERIALIZED VIEW departed AS SELECT customer FROM foreshard_tables.unpacked_row;
+--! warnings: departed reads foreshard_tables.unpacked_row
