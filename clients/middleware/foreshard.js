@@ -13,6 +13,7 @@ const RETRY_MILLIS = [25, 50, 100, 200, 400, 800, 1600, 3200];
 const MOVING = ['FS002', '40001'];
 const REFUSALS = ['FS001', ...MOVING];
 const IMPOSSIBLE_CUSTOMER = '22P02';
+const NOT_INSTALLED = ['3F000', '42883'];
 
 const watchedLayers = new WeakSet();
 const handlerWatchers = new WeakMap();
@@ -47,6 +48,9 @@ module.exports = function foreshard(options) {
       holdDuringRequest(req, res, hold, await hold.share());
     } catch (error) {
       if (REFUSALS.includes(error.code)) return answer(req, res, 421);
+      if (NOT_INSTALLED.includes(error.code)) {
+        throw new Error(`The fence is missing or older than this middleware: run foreshard tables install ${options.group}`, { cause: error });
+      }
       return error.code === IMPOSSIBLE_CUSTOMER ? next() : next(error);
     }
     req.customer = customer;

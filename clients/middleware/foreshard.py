@@ -16,7 +16,7 @@ from urllib.parse import quote, unquote
 
 from django.apps import apps
 from django.conf import settings
-from django.core.exceptions import PermissionDenied, SuspiciousOperation
+from django.core.exceptions import ImproperlyConfigured, PermissionDenied, SuspiciousOperation
 from django.db import Error, close_old_connections, connection, transaction
 from django.db.models import Model
 from django.db.models.signals import pre_save
@@ -31,6 +31,7 @@ DEFAULT_HOLD_SECONDS = 300
 HOME_CHECK_SECONDS = 1
 REFUSALS = ("FS001", "FS002", "40001")
 IMPOSSIBLE_CUSTOMER = "22P02"
+NOT_INSTALLED = ("3F000", "42883")
 
 logger = logging.getLogger("foreshard")
 new_customer: contextvars.ContextVar[str | None] = contextvars.ContextVar("foreshard_new_customer", default=None)
@@ -76,13 +77,16 @@ class Middleware:
     def serve(self, request: HttpRequest, customer: str, drawn_id: str) -> HttpResponse:
         if not customer or "\0" in customer:
             return self.get_response(request)
+        group = self.options["group"]
         try:
-            hold = Hold(self.options["group"], customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
+            hold = Hold(group, customer, self.options.get("hold_seconds", DEFAULT_HOLD_SECONDS))
         except Error as error:
             if sql_state(error) in REFUSALS:
                 return answer(request, 421)
             if sql_state(error) == IMPOSSIBLE_CUSTOMER:
                 return self.get_response(request)
+            if sql_state(error) in NOT_INSTALLED:
+                raise ImproperlyConfigured(f"The fence is missing or older than this middleware: run foreshard tables install {group}") from error
             raise
         return self.serve_held(request, hold, drawn_id)
 

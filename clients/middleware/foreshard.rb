@@ -29,6 +29,7 @@ module Foreshard
   class Hold
     REFUSALS = %w[FS001 FS002 40001].freeze
     IMPOSSIBLE_CUSTOMER = "22P02"
+    NOT_INSTALLED = %w[3F000 42883].freeze
 
     def initialize(model, group, customer)
       @model = model
@@ -43,6 +44,7 @@ module Foreshard
     rescue ActiveRecord::StatementInvalid => e
       state = e.cause.try(:result)&.error_field(PG::PG_DIAG_SQLSTATE)
       return false if REFUSALS.include?(state)
+      raise "The fence is missing or older than this middleware: run foreshard tables install #{@group}" if NOT_INSTALLED.include?(state)
 
       state == IMPOSSIBLE_CUSTOMER || raise
     end

@@ -210,7 +210,7 @@ abstract class SiteComparison {
             for (String region : List.of(US, EU)) {
                 notes.addAll(notesPerStep);
                 step.takeAt(region);
-                // Long requests that overlap without a gap would never let the customer move.
+                // On a busy machine, requests of over a second that overlap would never let the customer move.
                 awaitNoHolds(user);
                 step.takeAt(PLAIN);
             }

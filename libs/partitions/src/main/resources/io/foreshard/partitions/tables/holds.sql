@@ -14,9 +14,8 @@ BEGIN
         RAISE invalid_parameter_value USING MESSAGE = format('a hold lasts from 1 to 86400 seconds, not %s', p_seconds);
     END IF;
     -- Requests that waited here would take the pool's connections from those for which the move is waiting.
-    IF NOT pg_try_advisory_xact_lock_shared(1179861075, foreshard_tables.slot(v_customer)) THEN
-        RAISE EXCEPTION USING ERRCODE = 'FS002',
-            MESSAGE = format('customer %s of %s, or one that shares its lock, is being migrated: try again', v_customer, p_group);
+    IF NOT pg_try_advisory_xact_lock_shared(1179861075, hashtext(v_customer)) THEN
+        RAISE EXCEPTION USING ERRCODE = 'FS002', MESSAGE = format('customer %s of %s is being migrated: try again', v_customer, p_group);
     END IF;
     PERFORM foreshard_tables.enter(p_group, p_customer);
     IF current_setting('transaction_read_only') = 'on' THEN
@@ -27,7 +26,7 @@ BEGIN
         DELETE FROM foreshard_tables.request_hold
         WHERE id = ANY (ARRAY(SELECT id FROM foreshard_tables.request_hold WHERE expires < now() LIMIT 1000 FOR UPDATE SKIP LOCKED));
     END IF;
-    INSERT INTO foreshard_tables.request_hold VALUES (v_id, hashtextextended(v_customer, 0), clock_timestamp() + make_interval(secs => p_seconds));
+    INSERT INTO foreshard_tables.request_hold VALUES (v_id, hashtextextended(v_customer, 0), clock_timestamp(), clock_timestamp() + make_interval(secs => p_seconds));
     RETURN v_id;
 END
 $$;
@@ -39,25 +38,29 @@ BEGIN
 END
 $$;
 
--- Returns the time at which each of a customer's holds expires. The ids stay with the requests that may release them.
-CREATE OR REPLACE FUNCTION foreshard_tables.holds_of(p_customer text) RETURNS SETOF timestamptz
+-- Returns a customer's holds. Their ids stay with the requests that may release them.
+CREATE OR REPLACE FUNCTION foreshard_tables.holds_of(p_customer text) RETURNS TABLE (taken timestamptz, expires timestamptz)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 BEGIN
-    RETURN QUERY SELECT expires FROM foreshard_tables.request_hold WHERE customer_hash = hashtextextended(p_customer, 0) AND expires > clock_timestamp();
+    RETURN QUERY SELECT h.taken, h.expires FROM foreshard_tables.request_hold h
+        WHERE h.customer_hash = hashtextextended(p_customer, 0) AND h.expires > clock_timestamp();
 END
 $$;
 
--- Refuses new holds until the transaction ends, and waits 250 ms for the present ones. Their requests can still write meanwhile, since this lock is not that of
--- enter(). It returns null if they have ended, and otherwise the time at which the last one expires.
+-- Refuses the customer's new holds until the transaction ends, and waits for the present ones. Their requests can still write meanwhile, since this lock is not
+-- that of enter(). It returns null if they have ended, and otherwise the time at which the last one expires.
+-- A busy customer's requests overlap without a gap, so each gets a second from its start, which is half of the default freeze deadline. An older one may last
+-- for minutes, and gets only the 250 ms of a transaction.
 CREATE OR REPLACE FUNCTION foreshard_tables.drain_holds(p_customer text) RETURNS timestamptz LANGUAGE plpgsql AS $$
 DECLARE
-    v_deadline timestamptz := clock_timestamp() + interval '250 ms';
+    v_began timestamptz := clock_timestamp();
+    v_oldest timestamptz;
     v_expires timestamptz;
 BEGIN
-    PERFORM pg_advisory_xact_lock(1179861075, foreshard_tables.slot(p_customer));
+    PERFORM pg_advisory_xact_lock(1179861075, hashtext(p_customer));
     LOOP
-        SELECT max(expires) INTO v_expires FROM foreshard_tables.holds_of(p_customer) expires;
-        IF v_expires IS NULL OR clock_timestamp() > v_deadline THEN
+        SELECT min(taken), max(expires) INTO v_oldest, v_expires FROM foreshard_tables.holds_of(p_customer);
+        IF v_expires IS NULL OR clock_timestamp() > greatest(v_began + interval '250 ms', v_oldest + interval '1 s') THEN
             RETURN v_expires;
         END IF;
         PERFORM pg_sleep(0.005);

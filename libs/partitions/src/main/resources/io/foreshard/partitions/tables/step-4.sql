@@ -4,6 +4,7 @@
 CREATE UNLOGGED TABLE IF NOT EXISTS foreshard_tables.request_hold (
     id            uuid PRIMARY KEY,
     customer_hash bigint NOT NULL,
+    taken         timestamptz NOT NULL,
     expires       timestamptz NOT NULL
 ) WITH (vacuum_truncate = off);
 

@@ -1,5 +1,6 @@
 package io.foreshard.partitions.tables;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,12 +13,15 @@ import io.foreshard.servers.PgBouncerServer;
 import io.foreshard.servers.PortLease;
 import io.foreshard.servers.Programs;
 import io.foreshard.servers.TemporaryFolder;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,8 +38,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Each file of {@code clients/middleware} in its framework, on a real fence. The test sends what the proxy sends; ExistingSiteIT checks the proxy's half. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MiddlewareIT {
-    private static final String MIDDLEWARE =
-            Path.of("../../clients/middleware").toAbsolutePath().toString();
+    private static final Path MIDDLEWARE = Path.of("../../clients/middleware");
+    private static final Path RELEASED = Path.of("src/test/resources/released/0.4/middleware");
     private static final String NAMED = "Foreshard-Named";
     private static final String FOUND = "Foreshard-Found";
     private static final String CUSTOMER = "Foreshard-Customer";
@@ -128,6 +132,65 @@ class MiddlewareIT {
         assertEquals(Optional.empty(), regions.move("7", TwoRegions.B).commit());
     }
 
+    /** Otherwise a customer whose requests overlap would never move. The expiry stands for the end of the request. */
+    @Test
+    void aFreezeWaitsForARequestOfLessThanASecond() throws Exception {
+        assertEquals("0", regions.run(TwoRegions.A, """
+                SELECT foreshard_tables.hold('g', '7', 300);
+                UPDATE foreshard_tables.request_hold SET expires = taken + interval '700 ms';
+                SELECT foreshard_tables.drain_holds('7');
+                SELECT count(*) FROM foreshard_tables.holds_of('7')
+                """));
+    }
+
+    @Test
+    void theWaitForHoldsRefusesOnlyTheMovingCustomer() throws Exception {
+        String neighbour = regions.run(
+                TwoRegions.A,
+                "SELECT min(n) FROM generate_series(8, 20000) n WHERE foreshard_tables.slot(n::text) = foreshard_tables.slot('7')");
+        try (Connection freeze = regions.connect(TwoRegions.A, "mover")) {
+            var unused = TwoRegions.lastValue(freeze, "BEGIN; SELECT foreshard_tables.drain_holds('7')");
+            SQLException refusal = assertThrows(
+                    SQLException.class, () -> regions.run(TwoRegions.A, "SELECT foreshard_tables.hold('g', '7', 300)"));
+            assertEquals("FS002", refusal.getSQLState());
+            assertEquals(
+                    "t",
+                    regions.run(
+                            TwoRegions.A, "SELECT foreshard_tables.hold('g', '" + neighbour + "', 300) IS NOT NULL"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFenceWithoutHoldsAsksForTheInstallation(Framework framework) throws Exception {
+        regions.run(TwoRegions.A, "DROP FUNCTION foreshard_tables.hold");
+        try (ChildProcess process =
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+            awaitStart(process);
+            assertEquals(500, post("/", FOUND, "true", CUSTOMER, "7").statusCode());
+            Await.atMost(PATIENCE)
+                    .until(
+                            "the advice",
+                            () -> Files.readString(process.log()).contains("run foreshard tables install g"));
+        }
+    }
+
+    /** Python's servers reset a connection with an unread body. This one is larger than the buffers of both sockets. */
+    @Test
+    void theFirstPassReadsAnUploadToItsEnd() throws Exception {
+        byte[] body = new byte[20_000_000];
+        String head = "POST /by/abc HTTP/1.0\r\nForeshard-Named: false\r\nContent-Length: " + body.length + "\r\n\r\n";
+        try (ChildProcess process =
+                start(Framework.DJANGO, regions.server(TwoRegions.A).port(), "foreshard", Map.of())) {
+            awaitStart(process);
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), lease.port())) {
+                socket.getOutputStream().write(head.getBytes(UTF_8));
+                socket.getOutputStream().write(body);
+                assertEquals("HTTP/1.0 421", new String(socket.getInputStream().readNBytes(12), UTF_8));
+            }
+        }
+    }
+
     /** The request waits until the returned file is deleted, and then writes. */
     private Path sendToTheGate(String moment) {
         var unused = http.sendAsync(
@@ -156,8 +219,19 @@ class MiddlewareIT {
     @ParameterizedTest
     @EnumSource
     void namesSignsUpAndRunsAtomicRequests(Framework framework) throws Exception {
+        assertAtomicSite(framework, Map.of("ATOMIC", "1"));
+    }
+
+    /** Applications keep the file that they have copied, whose requests are atomic without an option. */
+    @ParameterizedTest
+    @EnumSource
+    void theFileOfRelease04WorksOnThisFence(Framework framework) throws Exception {
+        assertAtomicSite(framework, loadingFrom(RELEASED));
+    }
+
+    private void assertAtomicSite(Framework framework, Map<String, String> environment) throws Exception {
         try (ChildProcess process =
-                start(framework, regions.server(TwoRegions.A).port(), "foreshard", Map.of("ATOMIC", "1"))) {
+                start(framework, regions.server(TwoRegions.A).port(), "foreshard", environment)) {
             awaitStart(process);
             assertThatValuesAreHandedToTheProxy();
 
@@ -228,12 +302,17 @@ class MiddlewareIT {
                 Integer.toString(lease.port()),
                 Integer.toString(databasePort),
                 database);
-        Map<String, String> environment = new HashMap<>(options);
+        Map<String, String> environment = new HashMap<>(loadingFrom(MIDDLEWARE));
+        environment.putAll(options);
         environment.put("PYTHONDONTWRITEBYTECODE", "1");
-        List.of("PYTHONPATH", "RUBYLIB", "NODE_PATH").forEach(name -> environment.put(name, MIDDLEWARE));
         return ChildProcess.start(
                 ChildProcess.Spec.of(framework.shop, command, folder.path(), folder.resolve(framework + ".log"))
                         .withEnvironment(environment));
+    }
+
+    private static Map<String, String> loadingFrom(Path middleware) {
+        String path = middleware.toAbsolutePath().toString();
+        return Map.of("PYTHONPATH", path, "RUBYLIB", path, "NODE_PATH", path);
     }
 
     private void awaitStart(ChildProcess process) throws Exception {

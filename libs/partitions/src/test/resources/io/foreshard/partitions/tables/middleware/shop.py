@@ -1,6 +1,7 @@
 """The application of MiddlewareIT in Django. Its arguments are its own port, that of PostgreSQL, and the database."""
 
 import contextlib
+import logging
 import os
 import sys
 import time
@@ -35,6 +36,7 @@ settings.configure(
     },
 )
 django.setup()
+logging.basicConfig()
 
 
 class User(models.Model):
