@@ -154,6 +154,16 @@ class ExistingSiteIT {
         assertEquals(List.of("far-1", "far-1"), servedWith("Foreshard-Partition"));
     }
 
+    /** An inner server that obeyed the header itself would leave the site's own buffering on, which stalls event streams. */
+    @Test
+    void theSiteLearnsThatTheApplicationWantsNoBuffering() throws Exception {
+        start("", "add_header X-Buffering $upstream_http_x_accel_buffering;");
+        for (String path : CUSTOMERS) {
+            String answer = get(site, path);
+            assertTrue(answer.contains("X-Buffering: no"), answer);
+        }
+    }
+
     private void start(String inHttp, String inServer) throws Exception {
         HttpServer others = HttpServer.create(new InetSocketAddress(loopback(PROXY_ADDRESS), 0), 0);
         others.createContext("/", this::answer);
@@ -203,6 +213,7 @@ class ExistingSiteIT {
             status = 421;
         } else {
             served.add(request);
+            exchange.getResponseHeaders().add("X-Accel-Buffering", "no");
             status = refusals.getAndSet(0) > 0 ? 421 : 200;
         }
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
