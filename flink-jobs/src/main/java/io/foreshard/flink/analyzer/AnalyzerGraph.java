@@ -70,6 +70,7 @@ public final class AnalyzerGraph {
                 .name("accesses")
                 .setParallelism(received.getParallelism())
                 .uid("accesses");
+        wiring.unbuffered(accesses);
         DataStream<Directive> ticks = accesses.getSideOutput(AccessCounting.TICKS);
         SingleOutputStreamOperator<Outgoing<MobilityScore>> scores = accesses.union(
                         wiring.unbuffered(entries(map)), wiring.unbuffered(signals(queries)))

@@ -80,7 +80,7 @@ public final class PlannerGraph {
                 policies.union(wiring.unbuffered(wrapped(values(PlannerSources.statuses()), "statuses")));
         DataStream<PlannerRecord> records = wiring.unbuffered(timed(values(PlannerSources.runs()), "runs"))
                 .union(
-                        scores(),
+                        wiring.unbuffered(scores()),
                         wiring.unbuffered(timed(values(PlannerSources.anomalies()), "anomalies")),
                         wiring.unbuffered(timed(itemChanges(), "shard map")),
                         wiring.unbuffered(timed(migrations, "migrations")),
@@ -124,7 +124,7 @@ public final class PlannerGraph {
                 .uid("shard-map-items");
     }
 
-    private DataStream<PlannerRecord> scores() {
+    private SingleOutputStreamOperator<PlannerRecord> scores() {
         DataStream<Outgoing<MobilityScore>> scores =
                 values(PlannerSources.scores(), Received::forwarded, OutgoingCodec.typeOf(MobilityScore.class));
         return withEventTime(wrapped(scores, PlannerRecord::withHeaders, "scores"), "scores");

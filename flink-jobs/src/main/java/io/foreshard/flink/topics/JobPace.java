@@ -18,8 +18,8 @@ public record JobPace(Duration watermarkInterval, Duration accessFetchWait, Dura
 
     private static final Duration WATERMARK_INTERVAL = Duration.ofSeconds(1);
 
-    /** A traveller waits for this, so the planner passes runs on without the 100 ms of Flink's buffers. */
-    private static final Duration ACCESS_FETCH_WAIT = Duration.ofMillis(150);
+    /** A traveller waits for this, so both jobs pass accesses and runs on without the 100 ms of Flink's buffers. */
+    private static final Duration ACCESS_FETCH_WAIT = Duration.ofMillis(250);
 
     private static final Duration BOOKKEEPING_WAIT = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(50);

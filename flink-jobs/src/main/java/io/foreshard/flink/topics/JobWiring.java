@@ -44,6 +44,9 @@ public final class JobWiring {
     /** Records are written in batches: a request costs both sides as much as hundreds of them. Clock time. */
     private static final Duration LINGER = Duration.ofMillis(20);
 
+    /** Scores come in bursts at the ends of windows, and compress well together. */
+    private static final Duration SCORE_LINGER = Duration.ofMillis(70);
+
     private static final int FETCH_BYTES = 1024 * 1024;
 
     /** Those that a fetch brings are counted together: the more there are, the less there is to do behind the source. */
@@ -112,8 +115,8 @@ public final class JobWiring {
     }
 
     /**
-     * Lets an operator that sends few records to other tasks pass each one on immediately. Flink otherwise runs a thread for each of its connections, which
-     * wakes up ten times per second to flush it. A cluster's own buffer timeout comes first.
+     * Lets an operator pass each record on to other tasks immediately, since Kafka has batched them already. Flink otherwise runs a thread for each connection,
+     * which wakes up ten times per second to flush it. A cluster's own buffer timeout comes first.
      */
     public <T> SingleOutputStreamOperator<T> unbuffered(SingleOutputStreamOperator<T> operator) {
         return bufferedFor(Duration.ZERO, operator);
@@ -283,8 +286,14 @@ public final class JobWiring {
 
     /** Kafka refuses to start a producer if the user's delivery timeout does not cover both the wait and a request. */
     static Duration lingerOf(Topic topic, Map<String, String> client, JobPace pace) {
-        boolean mayWait = topic == Topic.PLACEMENT_LEDGER && !client.containsKey("delivery.timeout.ms");
-        return mayWait ? pace.bookkeepingWait() : LINGER;
+        if (client.containsKey("delivery.timeout.ms")) {
+            return LINGER;
+        }
+        return switch (topic) {
+            case PLACEMENT_LEDGER -> pace.bookkeepingWait();
+            case MOBILITY_SCORES -> SCORE_LINGER;
+            default -> LINGER;
+        };
     }
 
     /** Flink reads the clients' metrics itself; beans of a job that was restarted in the same process would collide. */

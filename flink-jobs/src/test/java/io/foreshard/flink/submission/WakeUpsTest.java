@@ -44,10 +44,9 @@ class WakeUpsTest {
     }
 
     @Test
-    void onlyConnectionsThatCanCarryManyRecordsHaveAThreadToFlushThem() {
-        assertEquals(
-                Set.of("access-logs: accept", "accesses"), buffering(AccessPatternAnalyzer.JOB, new Configuration()));
-        assertEquals(Set.of("scores: event time"), buffering(MigrationPlanner.JOB, new Configuration()));
+    void onlyDeadLettersAndCountsWaitInFlinksBuffers() {
+        assertEquals(Set.of("access-logs: accept"), buffering(AccessPatternAnalyzer.JOB, new Configuration()));
+        assertEquals(Set.of(), buffering(MigrationPlanner.JOB, new Configuration()));
     }
 
     @Test
