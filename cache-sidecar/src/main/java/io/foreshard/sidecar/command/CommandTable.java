@@ -108,7 +108,7 @@ final class CommandTable {
                 0,
                 "Returns the private authority of a partition's server",
                 homes::authority);
-        add("foreshard.find", 3, SCAN, 1, "Returns the customer who has a value in a column", homes::find);
+        add("foreshard.find", -3, SCAN, 1, "Returns the customer who has a value in a column", homes::find);
         add("foreshard.signup", 2, WRITE, 1, "Gives a new customer of a table group a home", homes::signUp);
         add("foreshard.access", 4, READ, 1, "Logs an access made at the partition", homes::access);
     }

@@ -221,13 +221,17 @@ public final class HomeCommands {
     }
 
     Plan find(Arguments arguments) throws CommandException {
+        boolean isFresh = arguments.count() == 4 && arguments.word(3).equals("fresh");
+        if (arguments.count() > 3 && !isFresh) {
+            throw new CommandException(Arguments.SYNTAX);
+        }
         ItemId column = KeyRules.spelledBy(arguments.bytes(1).array())
                 .orElseThrow(() -> new CommandException("ERR expected table.column:tableGroup"));
         var query = new CustomerLookUps.Query(
                 column.itemId(), column.customerId(), arguments.bytes(2).utf8());
         return new Plan.Inquiry(() -> {
             try {
-                return customerOf(query, false)
+                return customerOf(query, isFresh)
                         .thenApply(
                                 customer -> customer.<Reply>map(Reply.Bulk::of).orElse(Reply.NULL));
             } catch (IllegalArgumentException e) {

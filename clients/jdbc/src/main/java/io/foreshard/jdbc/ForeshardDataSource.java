@@ -70,6 +70,35 @@ public final class ForeshardDataSource extends AbstractDataSource implements Aut
         };
     }
 
+    /** Returns a task that works for this thread's present customer on whichever thread runs it. Without a scope, it returns the task itself. */
+    @SuppressWarnings("try") // the scope has an effect, though nothing refers to it
+    public Runnable withCurrentCustomer(Runnable task) {
+        CustomerScope current = scopes.get();
+        if (current == null) {
+            return task;
+        }
+        return () -> {
+            try (Scope scope = customer(current.customer())) {
+                task.run();
+            }
+        };
+    }
+
+    /**
+     * Returns the customer who has this value, in whichever partition. The sidecar remembers a customer for a minute, and an unknown value for a second.
+     *
+     * @param column one of the group's {@code lookUps}, such as {@code users.email}
+     * @throws SQLException a transient one, without a wait, if the sidecar or a partition that may have the value does not answer
+     */
+    public Optional<String> find(String column, String value) throws SQLException {
+        return shared.homes().find(column, value);
+    }
+
+    /** As {@link #find}, for a registration: the partitions are always asked, and the value is not remembered as unknown. */
+    public Optional<String> findFresh(String column, String value) throws SQLException {
+        return shared.homes().find(column, value, "FRESH");
+    }
+
     /** Returns a data source whose connections work for this customer on any thread, whatever scope is open there. */
     public DataSource forCustomer(String customer) {
         String id = checked(customer);

@@ -11,8 +11,10 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,13 +134,30 @@ final class Homes implements AutoCloseable {
         try {
             return location(call(command));
         } catch (IOException | IllegalArgumentException e) {
-            String message = "the sidecar at " + sidecar.getHost() + ":" + sidecar.getPort()
-                    + " does not say where customer '" + customer + "' is: " + e.getMessage();
-            throw switch (e instanceof SidecarConnection.ErrorReply reply ? reply.code() : "") {
-                case "NOAUTH", "WRONGPASS", "NOPERM" -> new SQLInvalidAuthorizationSpecException(message, "28000", e);
-                default -> new SQLTransientConnectionException(message, "08001", e);
-            };
+            throw failure("where customer '" + customer + "' is: " + e.getMessage(), e);
         }
+    }
+
+    /** Asks once. The value may be a secret, so no message quotes it. */
+    Optional<String> find(String column, String value, String... options) throws SQLException {
+        String[] command = Stream.concat(Stream.of("FORESHARD.FIND", column + ":" + group, value), Stream.of(options))
+                .toArray(String[]::new);
+        try {
+            return call(command).stream().findFirst();
+        } catch (IOException e) {
+            if (e instanceof SidecarConnection.ErrorReply reply && reply.code().equals("ERR")) {
+                throw new SQLNonTransientException(column + " cannot be looked up: " + e.getMessage(), "55000", e);
+            }
+            throw failure("which customer has a value of " + column + ": " + e.getMessage(), e);
+        }
+    }
+
+    private SQLException failure(String question, Exception cause) {
+        String message = "the sidecar at " + sidecar.getHost() + ":" + sidecar.getPort() + " does not say " + question;
+        return switch (cause instanceof SidecarConnection.ErrorReply reply ? reply.code() : "") {
+            case "NOAUTH", "WRONGPASS", "NOPERM" -> new SQLInvalidAuthorizationSpecException(message, "28000", cause);
+            default -> new SQLTransientConnectionException(message, "08001", cause);
+        };
     }
 
     /** If an idle connection fails, the sidecar may have been restarted. The other idle ones are no better then, so a new one is tried. */

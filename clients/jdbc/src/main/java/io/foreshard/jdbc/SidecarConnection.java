@@ -24,6 +24,7 @@ final class SidecarConnection implements Closeable {
 
     private static final int TIMEOUT_MILLIS = 3000;
     private static final int MAX_LINE = 1 << 16;
+    private static final String NIL = "$-1";
 
     private final Socket socket;
     private final InputStream in;
@@ -95,7 +96,7 @@ final class SidecarConnection implements Closeable {
         }
     }
 
-    /** The texts of the next reply. */
+    /** The texts of the next reply. A nil has none. */
     List<String> reply() throws IOException {
         out.flush();
         List<String> texts = new ArrayList<>();
@@ -107,6 +108,9 @@ final class SidecarConnection implements Closeable {
         String line = line();
         if (line.isEmpty()) {
             throw new IOException("the reply is not that of a sidecar");
+        }
+        if (line.equals(NIL)) {
+            return;
         }
         String rest = line.substring(1);
         switch (line.charAt(0)) {

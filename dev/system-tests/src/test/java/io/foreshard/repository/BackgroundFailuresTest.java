@@ -68,7 +68,6 @@ class BackgroundFailuresTest {
                     "partitions.postgres.PostgresFailures.reason",
                     "It compares the SQLSTATE and the routine to add advice."),
             entry("partitions.redis.RedisFailures.reason", "It avoids printing a cause twice."),
-            entry("jdbc.Homes.ask", "It quotes the text, and decides by the code next to that."),
             entry(
                     "workflows.recovery.StoreGuard.objectionTo",
                     "It returns the text, and compares servers next to that."),
