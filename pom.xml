@@ -27,6 +27,7 @@
     <module>cache-sidecar</module>
     <module>clients/command-line</module>
     <module>clients/jdbc</module>
+    <module>clients/spring-boot-starter</module>
     <!-- What those programs share -->
     <module>libs/core</module>
     <module>libs/runtime</module>
@@ -140,6 +141,7 @@
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-workflows</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-jdbc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-flink-jobs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-migration-executor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-cache-sidecar</artifactId><version>${project.version}</version></dependency>

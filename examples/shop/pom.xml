@@ -26,7 +26,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-jdbc</artifactId></dependency>
+    <dependency><groupId>io.foreshard</groupId><artifactId>foreshard-spring-boot-starter</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId></dependency>

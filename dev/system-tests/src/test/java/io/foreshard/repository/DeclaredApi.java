@@ -11,6 +11,7 @@ final class DeclaredApi {
     /** Every public type of these packages is API. */
     static final List<String> PACKAGES = List.of(
             "io.foreshard.jdbc",
+            "io.foreshard.spring",
             "io.foreshard.schemas",
             "io.foreshard.schemas.codec",
             "io.foreshard.schemas.topics",

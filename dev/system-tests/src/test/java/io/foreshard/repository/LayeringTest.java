@@ -90,7 +90,8 @@ class LayeringTest {
         "workflows, runtime schemas core configuration partitions controlplane",
         "simulation, core",
         "jdbc, ''",
-        "examples, jdbc",
+        "spring, jdbc",
+        "examples, jdbc spring",
         "report, ''",
         "logs, schemas core configuration",
         "analysis, schemas core configuration",
@@ -185,8 +186,9 @@ class LayeringTest {
     @ParameterizedTest
     @CsvSource({
         "jetcd, io.etcd.., controlplane..",
-        "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. examples.. stack.shop.. stack.chaos..",
+        "JDBC, java.sql.. org.postgresql.. com.zaxxer.., partitions.postgres.. partitions.tables.. partitions.tls.. jdbc.. spring.. examples.. stack.shop.. stack.chaos..",
         "Jedis, redis.clients.., partitions.redis.. sidecar.regional.. examples.. stack.demo.. stack.chaos.. stack.soak.. benchmarks..",
+        "Spring, org.springframework.. org.hibernate.., spring.. examples..",
         "Flink, org.apache.flink.., flink.. stack..",
     })
     void aLibraryIsUsedInItsPackagesOnly(String library, String packages, String users) {

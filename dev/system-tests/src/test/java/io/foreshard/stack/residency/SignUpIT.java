@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.util.SafeEncoder;
 
-/** New customers of a table group that was adopted in us-1. */
+/** New customers of table groups that were adopted in us-1: by the data source, and in the Spring application of the manual. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("stack")
 class SignUpIT {
@@ -30,16 +31,34 @@ class SignUpIT {
     private final ShopDeployment deployment = new ShopDeployment("us-1", "eu-1", "eu-redis");
     private final ForeshardDataSource europe = deployment.dataSource("eu");
     private final ForeshardDataSource america = deployment.dataSource("us");
+    private final BankInstance europeanBank = new BankInstance(deployment, "eu");
+
+    /** This instance differs from the recipe: it has Spring's default for sessions and a cache, and finds a customer by a look-up. */
+    private final BankInstance americanBank = new BankInstance(
+            deployment,
+            "us",
+            "--spring.jpa.open-in-view=true",
+            "--spring.jpa.properties.hibernate.cache.use_second_level_cache=true",
+            "--foreshard.customer-from[0].principal=name",
+            "--foreshard.customer-from[0].column=bank.holders.id");
 
     SignUpIT() throws IOException {}
 
     @BeforeAll
     void start() throws Exception {
+        deployment.await("the banks", () -> europeanBank.hasStarted() && americanBank.hasStarted());
+        deployment.set("tables.bank.key", "holder_id");
+        deployment.set("tables.bank.tables", List.of("bank.holders(id)", "bank.deposits"));
+        deployment.set(
+                "tables.bank.lookUps", List.of("bank.holders.id", "bank.holders.login", "lower(bank.holders.email)"));
+        deployment.run("tables", "set-up", "bank", "--partition", "us-1");
         deployment.restart("eu", "us");
     }
 
     @AfterAll
     void stop() throws Exception {
+        europeanBank.close();
+        americanBank.close();
         deployment.close();
     }
 
@@ -122,6 +141,72 @@ class SignUpIT {
             assertTrue(String.valueOf(e.getMessage()).startsWith("FS001"), e.getMessage());
             return true;
         }
+    }
+
+    @Test
+    void a_spring_application_registers_logs_in_and_works_in_both_regions() throws Exception {
+        String ann = europeanBank.create(200, "register", "ann", "ann@example.org");
+        String token = americanBank.logIn(200, "Ann@example.org", "secret");
+        assertEquals(List.of(ann), deployment.sql("eu-1", "SELECT id FROM bank.holders WHERE login = 'ann'"));
+        americanBank.logIn(401, "ann", "wrong");
+        americanBank.logIn(401, "nobody", "secret");
+        americanBank.create(409, "register", "other", "ANN@example.org");
+        assertEquals("100", americanBank.get(200, "/my/deposit?amounts=100", token));
+
+        deployment.run("migrate", ann + ":bank", "--to", "us-1", "--wait");
+
+        assertEquals("900", europeanBank.get(200, "/my/deposit?amounts=800", europeanBank.logIn(200, "ann", "secret")));
+        assertEquals(
+                List.of("900"),
+                deployment.sql("us-1", "SELECT sum(amount) FROM bank.deposits WHERE holder_id = " + ann));
+    }
+
+    @Test
+    void its_transactions_are_atomic_and_its_other_threads_keep_the_customer() throws Exception {
+        americanBank.create(200, "register", "bob", "bob@example.org");
+        String token = americanBank.logIn(200, "bob", "secret");
+
+        europeanBank.get(200, "/my/deposit?amounts=1,2", token);
+        europeanBank.get(500, "/my/deposit?amounts=40,-1", token);
+
+        for (String path : List.of("/my/balance", "/my/balance/async", "/my/balance/callable")) {
+            assertEquals("3", europeanBank.get(200, path, token), path);
+        }
+        assertTrue(europeanBank
+                .get(200, "/actuator/metrics/hikaricp.connections.max?tag=pool:foreshard-us-1")
+                .contains("\"value\":4.0"));
+    }
+
+    @Test
+    void it_saves_a_customer_only_where_an_annotation_allows_that() throws Exception {
+        americanBank.create(500, "save", "eve", "eve@example.org");
+        assertTrue(americanBank.log().contains("is saved without a sign-up"));
+        String eve = americanBank.create(200, "register", "eve", "eve@example.org");
+
+        europeanBank.create(500, "replace-undeclared", "eve", "second@example.org");
+        assertTrue(europeanBank.log().contains("set replacesFound"));
+        assertEquals(eve, europeanBank.create(200, "replace", "eve", "third@example.org"));
+        assertEquals(
+                List.of("third@example.org"),
+                deployment.sql("us-1", "SELECT email FROM bank.holders WHERE login = 'eve'"));
+    }
+
+    @Test
+    void it_is_healthy_without_a_customer_and_warns_of_a_second_level_cache() throws Exception {
+        assertTrue(europeanBank.get(200, "/actuator/health").contains("UP"));
+        assertTrue(americanBank.log().contains("second-level cache is on"));
+        assertFalse(europeanBank.log().contains("second-level cache is on"));
+    }
+
+    @Test
+    void a_look_up_for_a_registration_takes_no_remembered_answer() throws SQLException {
+        ForeshardDataSource bank = deployment.dataSource("eu", "bank");
+        deployment.sql("us-1", "INSERT INTO bank.holders VALUES (7, 'old', 'old@example.org', '')");
+        assertEquals(Optional.of("7"), bank.find("bank.holders.login", "old"));
+        deployment.sql("us-1", "UPDATE bank.holders SET login = 'new' WHERE id = 7");
+
+        assertEquals(Optional.empty(), bank.findFresh("bank.holders.login", "old"));
+        assertThrows(SQLNonTransientException.class, () -> bank.find("bank.holders.password", "secret"));
     }
 
     @Test

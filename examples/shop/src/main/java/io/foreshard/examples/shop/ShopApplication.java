@@ -1,6 +1,5 @@
 package io.foreshard.examples.shop;
 
-import io.foreshard.jdbc.ForeshardDataSource;
 import java.net.URI;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
@@ -10,7 +9,7 @@ import redis.clients.jedis.ConnectionPoolConfig;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 
-/** One instance runs in each region. Only the data source here and {@link CustomerFilter} know of Foreshard. */
+/** One instance runs in each region. Foreshard's starter makes the data source from {@code application.properties}. */
 @SpringBootApplication
 public class ShopApplication {
 
@@ -19,17 +18,6 @@ public class ShopApplication {
 
     public static void main(String[] arguments) {
         var unused = SpringApplication.run(ShopApplication.class, arguments);
-    }
-
-    @Bean
-    ForeshardDataSource dataSource(
-            @Value("${shop.sidecar}") String sidecar,
-            @Value("${shop.user}") String user,
-            @Value("${shop.password}") String password) {
-        return ForeshardDataSource.builder(sidecar, "shop")
-                .user(user, password)
-                .strictScopes(true)
-                .build();
     }
 
     /** The sidecar may have to ask another region, so calls take longer and overlap more than those to a local Redis. */

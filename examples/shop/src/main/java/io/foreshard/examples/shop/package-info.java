@@ -1,5 +1,5 @@
 /**
- * A shop with pages for its customers: an application on its own tables, with {@code foreshard-jdbc} as its data source.
+ * A shop with pages for its customers: an application on its own tables, with the data source of Foreshard's starter.
  *
  * <p>This package is internal and may change in any release.
  */

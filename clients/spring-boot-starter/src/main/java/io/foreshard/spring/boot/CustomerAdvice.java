@@ -1,0 +1,110 @@
+package io.foreshard.spring.boot;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.spring.FindCustomer;
+import io.foreshard.spring.NewCustomer;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.dao.InvalidDataAccessResourceUsageException;
+import org.springframework.dao.TransientDataAccessResourceException;
+
+/** Opens the customer's scope around the methods that have {@link FindCustomer} or {@link NewCustomer}. Thread-safe. */
+@SuppressWarnings("try") // a scope has an effect, though nothing refers to it
+final class CustomerAdvice extends StaticMethodMatcherPointcut implements MethodInterceptor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CustomerAdvice.class);
+
+    private final Supplier<ForeshardDataSource> source;
+    private final Supplier<ApplicationPools> pools;
+    private final Map<Method, CustomerMethod> methods = new ConcurrentHashMap<>();
+
+    /** Spring creates advice before the ordinary beans, so those are obtained at the first call. */
+    CustomerAdvice(Supplier<ForeshardDataSource> source, Supplier<ApplicationPools> pools) {
+        this.source = source;
+        this.pools = pools;
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> type) {
+        return CustomerMethod.of(AopUtils.getMostSpecificMethod(method, type)).isPresent();
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Object target = Objects.requireNonNull(call.getThis());
+        CustomerMethod method = methods.computeIfAbsent(
+                AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass()),
+                specific -> CustomerMethod.of(specific).orElseThrow());
+        Optional<String> found = find(method, target, call.getArguments());
+        NewCustomer creation = method.creation();
+        if (creation == null) {
+            return found.isPresent() ? proceedFor(found.get(), call) : call.proceed();
+        }
+        String customer = found.orElseGet(() -> signUp(draw(creation)));
+        try (var id = ReservedId.open(found.isEmpty() || creation.replacesFound() ? customer : null)) {
+            return proceedFor(customer, call);
+        }
+    }
+
+    private @Nullable Object proceedFor(String customer, MethodInvocation call) throws Throwable {
+        try (var scope = source.get().customer(customer)) {
+            return call.proceed();
+        }
+    }
+
+    private Optional<String> find(CustomerMethod method, Object target, Object[] arguments) {
+        try {
+            return method.find(source.get(), target, arguments);
+        } catch (SQLException e) {
+            throw translated("the customer could not be looked up", e);
+        }
+    }
+
+    private String draw(NewCustomer creation) {
+        IdField field = IdField.of(creation.value());
+        HikariDataSource regional = pools.get()
+                .regional()
+                .orElseThrow(() -> new IllegalStateException(
+                        "@NewCustomer draws its ids in this region's database: set spring.datasource.url"));
+        try (Connection connection = regional.getConnection()) {
+            connection.setAutoCommit(true);
+            return field.draw(connection);
+        } catch (SQLException e) {
+            throw translated("no id could be drawn for a new customer", e);
+        }
+    }
+
+    /** While a sign-up waits, the first rows can go to the present home: the sign-up moves them along, or the fence refuses them. */
+    private String signUp(String customer) {
+        try {
+            var unused = source.get().signUp(customer);
+        } catch (SQLTransientException e) {
+            LOG.warn("a new customer may start in the adopted partition, because its sign-up has not finished", e);
+        } catch (SQLException e) {
+            throw translated("the sign-up was refused", e);
+        }
+        return customer;
+    }
+
+    private static RuntimeException translated(String what, SQLException cause) {
+        String message = what + ": " + cause.getMessage();
+        return cause instanceof SQLTransientException
+                ? new TransientDataAccessResourceException(message, cause)
+                : new InvalidDataAccessResourceUsageException(message, cause);
+    }
+}

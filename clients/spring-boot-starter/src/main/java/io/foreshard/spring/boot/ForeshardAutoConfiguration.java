@@ -1,0 +1,113 @@
+package io.foreshard.spring.boot;
+
+import io.foreshard.jdbc.ForeshardDataSource;
+import io.foreshard.spring.CustomerResolver;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.DispatcherType;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Puts Foreshard's data source in the place of Spring Boot's, whose configuration has one name in Boot 3 and another in Boot 4. */
+@AutoConfiguration(
+        beforeName = {
+            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
+            "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
+        })
+@ConditionalOnProperty(name = "foreshard.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(ForeshardProperties.class)
+public class ForeshardAutoConfiguration {
+
+    /** The advice runs after method security, so that a refused call signs no customer up, and before the transaction begins. */
+    private static final int ADVICE_ORDER = Ordered.LOWEST_PRECEDENCE - 1000;
+
+    @Bean
+    ApplicationPools foreshardPools(Environment environment, ForeshardProperties properties) {
+        return new ApplicationPools(environment, properties.urls());
+    }
+
+    @Bean
+    @Primary
+    @ConditionalOnMissingBean
+    ForeshardDataSource dataSource(ForeshardProperties properties, ApplicationPools pools) {
+        ForeshardDataSource.Builder builder = ForeshardDataSource.builder(properties.sidecar(), properties.group())
+                .pool(pools::configure)
+                .maximumWait(properties.maximumWait())
+                .strictScopes(properties.strictScopes())
+                .reportAccesses(properties.reportAccesses());
+        pools.regional().ifPresent(builder::withoutCustomer);
+        return builder.build();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor foreshardAdvisor(
+            ObjectProvider<ForeshardDataSource> source, ObjectProvider<ApplicationPools> pools) {
+        CustomerAdvice advice =
+                new CustomerAdvice(SingletonSupplier.of(source::getObject), SingletonSupplier.of(pools::getObject));
+        DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(advice, advice);
+        advisor.setOrder(ADVICE_ORDER);
+        return advisor;
+    }
+
+    /** Spring Boot 3 applies a decorator only if there is exactly one, so a second one would switch the application's off. */
+    @Bean
+    @ConditionalOnMissingBean
+    TaskDecorator foreshardTaskDecorator(ForeshardDataSource source) {
+        return source::withCurrentCustomer;
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "foreshard.cache-warnings", matchIfMissing = true)
+    CacheWarnings foreshardCacheWarnings() {
+        return new CacheWarnings();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static class WithMicrometer {
+
+        @Bean
+        SmartInitializingSingleton foreshardPoolMetrics(
+                ApplicationPools pools, ObjectProvider<MeterRegistry> registry) {
+            return () -> registry.ifUnique(pools::publishMetrics);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+    static class WithServlets {
+
+        @Bean
+        FilterRegistrationBean<CustomerFilter> foreshardFilter(
+                ForeshardDataSource source, ForeshardProperties properties, ObjectProvider<CustomerResolver> own) {
+            List<CustomerResolver> resolvers = Stream.concat(
+                            own.orderedStream(),
+                            properties.customerFrom().stream().map(origin -> new OriginResolver(origin, source)))
+                    .toList();
+            var registration = new FilterRegistrationBean<>(new CustomerFilter(source, resolvers));
+            registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR);
+            registration.setOrder(properties.filterOrder());
+            return registration;
+        }
+    }
+}
