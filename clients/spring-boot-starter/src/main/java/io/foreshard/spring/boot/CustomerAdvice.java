@@ -22,6 +22,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.dao.InvalidDataAccessResourceUsageException;
 import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.expression.EvaluationContext;
 
 /** Opens the customer's scope around the methods that have {@link FindCustomer} or {@link NewCustomer}. Thread-safe. */
 @SuppressWarnings("try") // a scope has an effect, though nothing refers to it
@@ -50,13 +51,14 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         CustomerMethod method = methods.computeIfAbsent(
                 AopUtils.getMostSpecificMethod(call.getMethod(), target.getClass()),
                 specific -> CustomerMethod.of(specific).orElseThrow());
-        Optional<String> found = find(method, target, call.getArguments());
+        EvaluationContext arguments = method.contextOf(target, call.getArguments());
+        Optional<String> found = find(method, arguments);
         NewCustomer creation = method.creation();
         if (creation == null) {
             return found.isPresent() ? proceedFor(found.get(), call) : call.proceed();
         }
         String customer = found.orElseGet(() -> signUp(draw(creation)));
-        try (var id = ReservedId.open(found.isEmpty() || creation.replacesFound() ? customer : null)) {
+        try (var id = ReservedId.open(found.isEmpty() || mayReplace(method, customer, arguments) ? customer : null)) {
             return proceedFor(customer, call);
         }
     }
@@ -67,11 +69,19 @@ final class CustomerAdvice extends StaticMethodMatcherPointcut implements Method
         }
     }
 
-    private Optional<String> find(CustomerMethod method, Object target, Object[] arguments) {
+    private Optional<String> find(CustomerMethod method, EvaluationContext arguments) {
         try {
-            return method.find(source.get(), target, arguments);
+            return method.find(source.get(), arguments);
         } catch (SQLException e) {
             throw translated("the customer could not be looked up", e);
+        }
+    }
+
+    private boolean mayReplace(CustomerMethod method, String found, EvaluationContext arguments) {
+        try {
+            return method.mayReplace(found, source.get(), arguments);
+        } catch (SQLException e) {
+            throw translated("duplicates of a new customer could not be looked up", e);
         }
     }
 

@@ -18,8 +18,7 @@ public final class CustomerIdGenerator implements BeforeExecutionGenerator {
         IdField field = IdField.of(entity.getClass());
         Optional<String> reserved = ReservedId.current();
         if (reserved.isEmpty() && usesForeshard(session)) {
-            // The insert would succeed in the adopted partition only, so tests in one region would not find the
-            // mistake.
+            // The insert would succeed in the adopted partition only, so tests in one region would miss this.
             throw new IllegalStateException("a new " + entity.getClass().getName()
                     + " is saved without a sign-up: put @NewCustomer on the method that begins the transaction");
         }

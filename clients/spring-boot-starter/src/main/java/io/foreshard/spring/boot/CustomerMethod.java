@@ -68,8 +68,7 @@ record CustomerMethod(
      * While a partition is down, the look-up of each value that the others lack fails. A login by name or address must still find the customers who are
      * reachable, so a failure counts only if no later clue finds one.
      */
-    Optional<String> find(ForeshardDataSource source, Object target, Object[] arguments) throws SQLException {
-        EvaluationContext context = new MethodBasedEvaluationContext(target, method, arguments, NAMES);
+    Optional<String> find(ForeshardDataSource source, EvaluationContext context) throws SQLException {
         SQLException failure = null;
         for (Clue clue : clues) {
             try {
@@ -85,6 +84,26 @@ record CustomerMethod(
             throw failure;
         }
         return Optional.empty();
+    }
+
+    /**
+     * The method's own check for duplicates sees one partition. After deleting the customer who has its name, it would therefore take the address of
+     * another one who lives elsewhere. So every clue must be answered, and none may lead to another customer.
+     */
+    boolean mayReplace(String found, ForeshardDataSource source, EvaluationContext context) throws SQLException {
+        if (creation == null || !creation.replacesFound()) {
+            return false;
+        }
+        for (Clue clue : clues) {
+            if (!follow(clue, context, source).orElse(found).equals(found)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    EvaluationContext contextOf(Object target, Object[] arguments) {
+        return new MethodBasedEvaluationContext(target, method, arguments, NAMES);
     }
 
     private Optional<String> follow(Clue clue, EvaluationContext context, ForeshardDataSource source)

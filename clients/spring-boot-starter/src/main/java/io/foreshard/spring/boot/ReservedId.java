@@ -28,7 +28,8 @@ final class ReservedId implements AutoCloseable {
         ReservedId reserved = CURRENT.get();
         if (reserved != null && reserved.customer == null) {
             throw new IllegalStateException("a new customer is saved although @FindCustomer has found an existing one:"
-                    + " refuse the duplicate, or set replacesFound in @NewCustomer if the method deletes it");
+                    + " refuse the duplicate, or set replacesFound in @NewCustomer if the method deletes it."
+                    + " If the values belong to several customers, none can be replaced.");
         }
         return Optional.ofNullable(reserved).map(one -> one.customer);
     }

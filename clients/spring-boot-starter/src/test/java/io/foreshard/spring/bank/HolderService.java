@@ -44,6 +44,7 @@ class HolderService implements UserDetailsService {
     }
 
     @FindCustomer(column = "bank.holders.login", value = "#form.login")
+    @FindCustomer(column = "bank.holders.email", value = "#form.email")
     @NewCustomer(value = Holder.class, replacesFound = true)
     public String replace(Form form) {
         holders.findByLoginOrEmailIgnoreCase(form.login(), "").ifPresent(holders::delete);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
+import java.sql.SQLTransientException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -53,6 +54,20 @@ class SignUpIT {
                 "tables.bank.lookUps", List.of("bank.holders.id", "bank.holders.login", "lower(bank.holders.email)"));
         deployment.run("tables", "set-up", "bank", "--partition", "us-1");
         deployment.restart("eu", "us");
+        awaitLookUps("eu");
+        awaitLookUps("us");
+    }
+
+    /** A look-up does not wait, and a sidecar's first one has to connect to every partition. */
+    private void awaitLookUps(String region) throws Exception {
+        ForeshardDataSource bank = deployment.dataSource(region, "bank");
+        deployment.await("a look-up in " + region, () -> {
+            try {
+                return bank.findFresh("bank.holders.login", "nobody").isEmpty();
+            } catch (SQLTransientException notYet) {
+                return false;
+            }
+        });
     }
 
     @AfterAll
@@ -189,6 +204,18 @@ class SignUpIT {
         assertEquals(
                 List.of("third@example.org"),
                 deployment.sql("us-1", "SELECT email FROM bank.holders WHERE login = 'eve'"));
+    }
+
+    @Test
+    void a_replacement_cannot_take_the_address_of_a_customer_in_another_region() throws Exception {
+        europeanBank.create(200, "register", "kim", "kim@example.org");
+        americanBank.create(200, "register", "lee", "lee@example.org");
+
+        europeanBank.create(500, "replace", "kim", "lee@example.org");
+
+        assertEquals(
+                List.of("kim@example.org"),
+                deployment.sql("eu-1", "SELECT email FROM bank.holders WHERE login = 'kim'"));
     }
 
     @Test
