@@ -25,7 +25,7 @@ public final class StateCache {
         this.capacity = capacity;
     }
 
-    /** Flink does not tell a state its current key, so every call of the operator has to name it before it uses one. */
+    /** A state does not know its current key, so every call of the operator has to name it before it uses one. */
     public void setCurrentKey(String key) {
         customerId = key;
     }

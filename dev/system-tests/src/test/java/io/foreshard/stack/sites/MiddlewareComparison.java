@@ -25,9 +25,16 @@ abstract class MiddlewareComparison extends SiteComparison {
     /** nginx adds the length to a chunked body, so this test goes to the application's own port. */
     @Test
     void anEarlyAnswerReadsAChunkedBodyToItsEnd() throws IOException {
-        String head =
-                "POST /raw HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nX-User: 1\r\nForeshard-Named: false\r\n"
-                        + "Content-Type: application/octet-stream\r\nTransfer-Encoding: chunked\r\n\r\n";
+        String head = """
+                POST /raw HTTP/1.1\r
+                Host: localhost\r
+                Connection: close\r
+                X-User: 1\r
+                Foreshard-Named: false\r
+                Content-Type: application/octet-stream\r
+                Transfer-Encoding: chunked\r
+                \r
+                """;
         String body = Integer.toHexString(CHUNK_BYTES) + "\r\n" + "x".repeat(CHUNK_BYTES) + "\r\n0\r\n\r\n";
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), sites().applicationPort(US))) {
             socket.setSoTimeout((int) SiteDeployment.PATIENCE.toMillis());

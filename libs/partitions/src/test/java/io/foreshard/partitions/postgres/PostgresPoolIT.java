@@ -164,7 +164,7 @@ class PostgresPoolIT {
     void a_ping_waits_for_all_silent_hosts_together() throws Exception {
         var timeouts =
                 new PartitionOptions.Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3));
-        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
             String hosts = ("127.0.0.1:" + silent.getLocalPort() + ",").repeat(12) + "127.0.0.1";
             try (var lost = new PostgresPing(
                             options(hosts, silent.getLocalPort(), "foreshard").withTimeouts(timeouts), pool);
