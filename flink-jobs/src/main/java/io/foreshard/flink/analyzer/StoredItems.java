@@ -40,7 +40,6 @@ final class StoredItems {
     /** Returns an item that is known. It has to be {@linkplain #put put} back if it is changed or forecast. */
     TrackedItem get(String itemId) throws Exception {
         TrackedItem item = read(itemId);
-        item.state.forgetEventTime();
         item.state.loadModelsFrom(() -> modelsOf(itemId));
         return item;
     }

@@ -75,7 +75,7 @@ public final class AnalysisHarness implements AutoCloseable {
     }
 
     /** With state in RocksDB, which keeps copies: what is changed and not put back is lost. */
-    static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
+    public static AnalysisHarness openOnDisk(Map<String, ?> settings) throws Exception {
         return open(settings, new EmbeddedRocksDBStateBackend(), StateLayout.SPLIT, NO_CACHE);
     }
 

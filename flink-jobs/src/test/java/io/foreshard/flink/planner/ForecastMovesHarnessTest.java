@@ -73,6 +73,16 @@ class ForecastMovesHarnessTest {
     }
 
     @Test
+    void stateOnDiskLearnsTheDelayOfTheLogToo() throws Exception {
+        Map<String, String> settings = withoutCalendar("arima");
+        try (Jobs jobs = new Jobs(
+                AnalysisHarness.openOnDisk(settings), settings, ForecastMovesHarnessTest::inTurnsOfFiveHours)) {
+            jobs.run();
+            assertTrue(jobs.changesMetInTime() >= 7, jobs.changesMetInTime() + " of 9");
+        }
+    }
+
+    @Test
     void aFamilyWithoutAutoregressionMissesTheSameChanges() throws Exception {
         try (Jobs jobs = new Jobs(withoutCalendar("count"), ForecastMovesHarnessTest::inTurnsOfFiveHours)) {
             jobs.run();
@@ -109,7 +119,11 @@ class ForecastMovesHarnessTest {
         private int metInTime;
 
         Jobs(Map<String, String> settings, LongFunction<String> regionAt) throws Exception {
-            this.analyzer = AnalysisHarness.open(settings);
+            this(AnalysisHarness.open(settings), settings, regionAt);
+        }
+
+        Jobs(AnalysisHarness analyzer, Map<String, String> settings, LongFunction<String> regionAt) throws Exception {
+            this.analyzer = analyzer;
             this.planner = PlacementHarness.open(settings);
             this.regionAt = regionAt;
         }

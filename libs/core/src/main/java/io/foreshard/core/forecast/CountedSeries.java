@@ -16,6 +16,9 @@ public sealed interface CountedSeries permits DemandSeries, OpenCounts {
     /** See {@link RegionHistory#lastActiveBefore}. */
     long lastActiveBefore(long window);
 
-    /** Forgets which window event time has reached, as packing does. */
-    void forgetEventTime();
+    /** Returns the window that event time has reached, or {@link Long#MIN_VALUE} before the first. */
+    long presentWindow();
+
+    /** Takes that window from stored state. */
+    void restorePresentWindow(long window);
 }

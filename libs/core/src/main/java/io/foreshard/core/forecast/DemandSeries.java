@@ -32,7 +32,7 @@ public final class DemandSeries implements CountedSeries {
     long closedWindows;
     int outliersInRow;
 
-    /** The window that event time has reached. It is not stored, because windows are closed before accesses are added. */
+    /** The window that event time has reached. The item's state stores it. */
     long present = Long.MIN_VALUE;
 
     @Nullable
@@ -86,8 +86,13 @@ public final class DemandSeries implements CountedSeries {
     }
 
     @Override
-    public void forgetEventTime() {
-        present = Long.MIN_VALUE;
+    public long presentWindow() {
+        return present;
+    }
+
+    @Override
+    public void restorePresentWindow(long window) {
+        present = window;
     }
 
     /** How many windows were closed since the first access. */

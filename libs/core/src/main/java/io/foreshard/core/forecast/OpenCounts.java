@@ -18,7 +18,7 @@ public final class OpenCounts implements CountedSeries {
     private final long next;
     private final LogDelay delay = new LogDelay();
 
-    /** As in the series, this is not stored. */
+    /** The item's state stores this, as it does for a series. */
     private long present = Long.MIN_VALUE;
 
     private @Nullable CountMoments predicted;
@@ -55,8 +55,13 @@ public final class OpenCounts implements CountedSeries {
     }
 
     @Override
-    public void forgetEventTime() {
-        present = Long.MIN_VALUE;
+    public long presentWindow() {
+        return present;
+    }
+
+    @Override
+    public void restorePresentWindow(long window) {
+        present = window;
     }
 
     /** @throws IllegalArgumentException if the window is closed, since the models have to learn of such accesses */

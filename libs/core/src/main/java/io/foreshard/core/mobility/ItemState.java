@@ -59,12 +59,6 @@ public final class ItemState {
         series.loadFrom(stored);
     }
 
-    /** Packed state does not know how far event time had come. State that stays in memory forgets it too, so that both give the same results for late logs. */
-    public void forgetEventTime() {
-        closedBefore = Long.MIN_VALUE;
-        series.counted().values().forEach(CountedSeries::forgetEventTime);
-    }
-
     /** The latest run, absent before the first access. */
     public Optional<Run> currentRun() {
         return runs.current();
@@ -150,8 +144,32 @@ public final class ItemState {
         series.writeTo(out);
         watch.writeTo(out, series.counted().keySet());
         price.writeTo(out);
-        firstOpenWindow().ifPresent(open -> watch.writeFiguresTo(out, open));
+        firstOpenWindow().ifPresent(open -> writeProgressTo(out, open));
         return out.toByteArray();
+    }
+
+    /** Late accesses are counted in a later visit, and only the window that event time had reached shows how late they were. */
+    private void writeProgressTo(PackedOutput out, long openWindow) {
+        watch.writeFiguresTo(out, openWindow);
+        writeWindow(out, closedBefore, openWindow);
+        series.counted().values().forEach(counted -> writeWindow(out, counted.presentWindow(), openWindow));
+    }
+
+    private void readProgressFrom(PackedInput in, long openWindow) {
+        watch.readFiguresFrom(in, openWindow);
+        closedBefore = readWindow(in, openWindow);
+        series.counted().values().forEach(counted -> counted.restorePresentWindow(readWindow(in, openWindow)));
+    }
+
+    private static void writeWindow(PackedOutput out, long window, long openWindow) {
+        out.flag(window != Long.MIN_VALUE);
+        if (window != Long.MIN_VALUE) {
+            out.signedVarint(window - openWindow);
+        }
+    }
+
+    private static long readWindow(PackedInput in, long openWindow) {
+        return in.flag() ? openWindow + in.signedVarint() : Long.MIN_VALUE;
     }
 
     /**
@@ -174,7 +192,7 @@ public final class ItemState {
             state.price.readFrom(in);
         }
         if (version > WITHOUT_FIGURES) {
-            state.firstOpenWindow().ifPresent(open -> state.watch.readFiguresFrom(in, open));
+            state.firstOpenWindow().ifPresent(open -> state.readProgressFrom(in, open));
         }
         return state;
     }
