@@ -2,19 +2,25 @@ package io.foreshard.partitions.tables;
 
 import static io.foreshard.partitions.tables.TwoShops.EU;
 import static io.foreshard.partitions.tables.TwoShops.US;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.foreshard.core.ItemId;
+import io.foreshard.core.recovery.StoreRecords;
 import io.foreshard.core.store.Fence;
+import io.foreshard.core.store.StoreCommand.Thaw;
 import io.foreshard.core.store.StoreException;
 import io.foreshard.core.store.StoreFixture;
+import io.foreshard.partitions.AsyncPartitionStore;
+import io.foreshard.partitions.TableCustomers;
 import io.foreshard.partitions.postgres.Statements;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +69,25 @@ class FenceIT {
                     Statements.text(
                             application, "SELECT seq_scan FROM pg_stat_xact_user_tables WHERE relname = 'owner'"));
             assertEquals(Optional.of("on"), Statements.text(application, "SHOW enable_seqscan"));
+        }
+    }
+
+    /** The executor that aborts a move may not know yet that customers start elsewhere. */
+    @Test
+    void aLateAbortLeavesNoCopyOfACustomerWithoutRows() {
+        ItemId customer = new ItemId(Long.toString(NUMBERS.incrementAndGet()), "shop");
+        AsyncPartitionStore store = (AsyncPartitionStore) shops.store(EU);
+        TableCustomers customers = store.tables().orElseThrow();
+        customers.close("shop", US);
+        try {
+            StoreFixture.done(store, customer, new Thaw(new Fence(NUMBERS.incrementAndGet(), 1)));
+            Map<String, StoreRecords> read = store.records(Optional.of("shop"))
+                    .orElseThrow()
+                    .read(Map.of(customer.customerId(), Set.of(customer)));
+            StoreRecords left = requireNonNull(read.get(customer.customerId()));
+            assertEquals(0, left.of(customer).version());
+        } finally {
+            customers.redirect("shop", US, EU);
         }
     }
 
@@ -132,7 +157,7 @@ class FenceIT {
         StoreFixture.snapshot(shops.store(EU), customer);
         // An owner record, as after an earlier attempt.
         Fence earlier = new Fence(NUMBERS.incrementAndGet(), 1);
-        StoreFixture.done(shops.store(EU), customer, new io.foreshard.core.store.StoreCommand.Thaw(earlier));
+        StoreFixture.done(shops.store(EU), customer, new Thaw(earlier));
         boolean acknowledged;
         try (Connection writer = shops.connect(EU);
                 Statement statement = writer.createStatement()) {
