@@ -46,7 +46,13 @@
         <!-- Tests of other modules start the applications of this module's tests, in processes of their own. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution><id>class-path</id><configuration><includeScope>test</includeScope></configuration></execution>
+          <execution>
+            <id>class-path</id>
+            <configuration>
+              <includeScope>test</includeScope>
+              <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -30,7 +30,7 @@ public final class SpringPrograms {
                     File.pathSeparator,
                     BUILT.resolve("test-classes").toString(),
                     BUILT.resolve("classes").toString(),
-                    Files.readString(BUILT.resolve("classpath.txt")).strip());
+                    Files.readString(BUILT.resolve("test-classpath.txt")).strip());
         } catch (IOException e) {
             throw new UncheckedIOException("the starter is not built; run scripts/test", e);
         }
