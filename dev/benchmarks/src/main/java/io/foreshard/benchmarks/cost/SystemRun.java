@@ -68,6 +68,7 @@ final class SystemRun implements AutoCloseable {
         try (LiveClients clients = new LiveClients(requests, scale, () -> new SidecarTarget(stack))) {
             progress.log("warming up");
             Thread.sleep(1_000L * plan.warmUpSeconds());
+            awaitCurrent();
             long suppressed = job(SystemCost.ANALYZER).countOfAnalyzer(SUPPRESSED);
             Day day = recordings == null ? measureDay(clients) : recordDay(clients, recordings);
             Map<String, SystemCost.Use> uses = usesWithIdleTime(day);
@@ -126,13 +127,13 @@ final class SystemRun implements AutoCloseable {
     private Day recordDay(LiveClients clients, Path recordings) throws Exception {
         progress.log("starting the flight recordings");
         meter.startRecordings();
+        awaitCurrent();
         Day day = measureDay(clients);
         meter.writeRecordings(recordings);
         return day;
     }
 
     private Day measureDay(LiveClients clients) throws Exception {
-        awaitCurrent();
         progress.log("measuring one day in %d s", plan.daySeconds());
         Map<String, Long> records = recordsSince(Map.of());
         long bytes = kafka.bytes();
