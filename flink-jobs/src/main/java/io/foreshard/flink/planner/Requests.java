@@ -53,7 +53,6 @@ final class Requests {
                             case RUN -> RequestTrigger.RUN;
                             case FORECAST -> RequestTrigger.FORECAST;
                             case ANOMALY -> RequestTrigger.ANOMALY;
-                            case DRAIN -> RequestTrigger.DRAIN;
                         })
                 .setCreatedAt(now.toEpochMilli())
                 .setDeadline(move.deadline().toEpochMilli())

@@ -5,7 +5,6 @@ import io.foreshard.core.Region;
 import io.foreshard.core.Setting;
 import java.io.Serializable;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +68,5 @@ public record PartitionConfiguration(
 
     public TlsConfiguration tls() {
         return connection.tls();
-    }
-
-    /** The overrides by connecting region. */
-    public Map<Region, Endpoint> endpointOverrides() {
-        return connection.overrides();
     }
 }

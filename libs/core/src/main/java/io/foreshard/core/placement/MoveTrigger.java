@@ -5,6 +5,5 @@ public enum MoveTrigger {
     SCORE,
     RUN,
     FORECAST,
-    ANOMALY,
-    DRAIN
+    ANOMALY
 }

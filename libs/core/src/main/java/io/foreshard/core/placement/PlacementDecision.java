@@ -46,7 +46,7 @@ public sealed interface PlacementDecision extends Serializable {
             implements PlacementDecision {
 
         public Move {
-            if (sourceRegion.equals(target) && trigger != MoveTrigger.DRAIN) {
+            if (sourceRegion.equals(target)) {
                 throw new IllegalArgumentException("a move of " + item + " from " + target + " to itself");
             }
         }
