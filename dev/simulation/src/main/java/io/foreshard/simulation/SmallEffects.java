@@ -19,6 +19,7 @@ import io.foreshard.core.store.PartitionStore.Held;
 import io.foreshard.core.store.StoreCommand;
 import io.foreshard.simulation.SmallState.Etcd;
 import io.foreshard.simulation.SmallState.Store;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -123,7 +124,8 @@ record SmallEffects(StoreRules rules) {
             case DELETE -> Optional.empty();
             case TAKE ->
                 command.carried()
-                        .map(given -> store.copy().map(given::inPlaceOf).orElse(given));
+                        .map(given ->
+                                store.copy().map(held -> replace(held, given)).orElse(given));
         };
         Store after = new Store(decision.record(), copy, store.admitted());
         Optional<ItemSnapshot> finalCopy = decision.done() && command instanceof StoreCommand.Freeze freeze
@@ -132,5 +134,15 @@ record SmallEffects(StoreRules rules) {
                 : Optional.empty();
         CommandOutcome outcome = new CommandOutcome(decision.done(), decision.record(), after.version(), finalCopy);
         return new Done(state.withStore(id, after), Signals.ofCommand(ticket, outcome));
+    }
+
+    /** Returns what a store holds after a copy has replaced its own. It remembers the operations of both. */
+    private static ItemSnapshot replace(ItemSnapshot held, ItemSnapshot given) {
+        List<ItemSnapshot.AppliedOperation> all = new ArrayList<>();
+        held.operations().stream()
+                .filter(operation -> operation.version() <= given.operationsAfter())
+                .forEach(all::add);
+        all.addAll(given.operations());
+        return new ItemSnapshot(given.value(), given.version(), given.expiresAtMillis(), all);
     }
 }

@@ -1,6 +1,5 @@
 package io.foreshard.core.store;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,16 +51,6 @@ public record ItemSnapshot(
                 .filter(operation -> operation.version() > operationsUpTo)
                 .toList();
         return new ItemSnapshot(value, version, expiresAtMillis, later, operationsUpTo);
-    }
-
-    /** What a store remembers that takes this copy in the place of another one, operations of both. */
-    public ItemSnapshot inPlaceOf(ItemSnapshot held) {
-        List<AppliedOperation> all = new ArrayList<>();
-        held.operations.stream()
-                .filter(operation -> operation.version() <= operationsAfter)
-                .forEach(all::add);
-        all.addAll(operations);
-        return new ItemSnapshot(value, version, expiresAtMillis, all);
     }
 
     /** Whether it stands for rows that the target has to fetch, which may fail for reasons of their own. */

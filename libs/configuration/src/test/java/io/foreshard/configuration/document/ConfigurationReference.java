@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Writes the reference page of all options. */
-public final class ConfigurationReference {
+final class ConfigurationReference {
 
     private static final String HEAD = """
             # Configuration
@@ -33,7 +33,7 @@ public final class ConfigurationReference {
     private ConfigurationReference() {}
 
     /** The whole page in Markdown. */
-    public static String markdown() {
+    static String markdown() {
         Map<String, StringBuilder> sections = new LinkedHashMap<>();
         for (Option option : ForeshardConfiguration.OPTIONS) {
             if (!CommonOptions.SENTENCES.containsKey(option.path())) {
