@@ -40,6 +40,16 @@ public final class ByteBudget {
         return fits;
     }
 
+    /** Changes the amount that one holder has taken, and returns whether it did. Unlike {@link #take}, it never exceeds the limit. Shrinking always succeeds. */
+    public boolean resize(long fromBytes, long toBytes) {
+        long growth = toBytes - fromBytes;
+        boolean fits = held.addAndGet(growth) <= maxBytes || growth <= 0;
+        if (!fits) {
+            giveBack(growth);
+        }
+        return fits;
+    }
+
     public void giveBack(long bytes) {
         if (bytes != 0) {
             held.addAndGet(-bytes);

@@ -42,10 +42,13 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Reply TOO_MANY_UNFINISHED = new Reply.Failure(
             "ERR too many large requests are arriving at the same time (4 to 8 times sidecar.limits.bulk); try again");
 
+    /** An unfinished request up to this size takes nothing from the budget, since the number of connections bounds such requests. */
+    private static final int MAX_UNCOUNTED_BYTES = 64 << 10;
+
     /** What all connections of a server share. */
     record Shared(
             RespServer.Services services,
-            Unfinished unfinished,
+            ByteBudget unfinished,
             ByteBudget requests,
             ByteBudget replies,
             RequestLimits limits,
@@ -335,14 +338,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Large requests that have arrived in part share a bound with those of all other connections. */
+    /** Large unfinished requests share one budget, because ten thousand connections that each send most of a value would fill the heap. */
     private void account() {
         long bytes = parser.heldBytes() + session.queuedBytes() + (in == null ? 0 : in.readableBytes());
         if (bytes == 0 && unfinished == 0) {
             return;
         }
-        long counted = shared.unfinished().changed(unfinished, bytes);
-        if (counted >= 0) {
+        long counted = bytes <= MAX_UNCOUNTED_BYTES ? 0 : bytes;
+        if (shared.unfinished().resize(unfinished, counted)) {
             unfinished = counted;
         } else if (!ending) {
             end(TOO_MANY_UNFINISHED);
@@ -369,7 +372,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         ending = true;
-        unfinished = shared.unfinished().changed(unfinished, 0);
+        shared.unfinished().giveBack(unfinished);
+        unfinished = 0;
         if (in != null) {
             in.release();
             in = null;

@@ -75,7 +75,7 @@ public final class RespServer implements AutoCloseable {
         this.users = services.users();
         this.shared = new ConnectionHandler.Shared(
                 services,
-                new Unfinished(bytesInPart(limits)),
+                new ByteBudget(bytesInPart(limits)),
                 new ByteBudget(HeapShare.WRITES.bytes()),
                 new ByteBudget(HeapShare.REPLIES.bytes()),
                 new RequestLimits(

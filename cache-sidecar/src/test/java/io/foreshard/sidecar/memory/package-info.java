@@ -1,0 +1,4 @@
+@NullMarked
+package io.foreshard.sidecar.memory;
+
+import org.jspecify.annotations.NullMarked;
