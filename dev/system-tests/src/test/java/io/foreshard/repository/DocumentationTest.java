@@ -106,7 +106,7 @@ class DocumentationTest {
         String page = read(ROOT.resolve("docs/reference/topics.md"));
         List<String> missing = Stream.concat(
                         matches("\"(/[a-z]+)/", SOURCES.getOrDefault("Keys", "")),
-                        matches("= \"([a-z]+)/", SOURCES.getOrDefault("ControlKeys", ""))
+                        matches("= \"([a-z]+)/", SOURCES.get("Keys") + SOURCES.get("ControlKeys"))
                                 .map("/ctl/"::concat))
                 .filter(key -> !page.contains("`" + key + "/"))
                 .toList();

@@ -3,7 +3,6 @@ package io.foreshard.controlplane.client;
 import com.google.common.base.Strings;
 import com.google.common.hash.Hashing;
 import io.etcd.jetcd.ByteSequence;
-import io.foreshard.controlplane.controls.ControlKeys;
 import io.foreshard.core.ItemId;
 import io.foreshard.core.PartitionId;
 import io.foreshard.core.StableHash;
@@ -16,6 +15,9 @@ import java.util.stream.IntStream;
 
 /** Names of the keys. An item or customer is the rest of its key, verbatim, so any UTF-8 survives. */
 public record Keys(String prefix) {
+
+    /** The key of an evacuation begins with this, below {@link #controls}. */
+    public static final String EVACUATE = "evacuate/";
 
     public static final int BUCKETS = 256;
 
@@ -229,7 +231,7 @@ public record Keys(String prefix) {
 
     /** Present while a partition is being evacuated. */
     public String evacuate(PartitionId partition) {
-        return controls() + ControlKeys.EVACUATE + partition;
+        return controls() + EVACUATE + partition;
     }
 
     public String epochFloor() {

@@ -45,7 +45,6 @@ public final class ControlKeys {
     private static final String HOLD = "hold/";
     private static final String CANCEL = "cancel/";
     private static final String DRAIN = "drain/";
-    public static final String EVACUATE = "evacuate/";
     private static final String LIMIT = "limit/";
     private static final Map<String, ControlEntry.Kind> KINDS = Map.of(
             PauseKeys.ALL,
@@ -60,7 +59,7 @@ public final class ControlKeys {
             ControlEntry.Kind.HOLD,
             DRAIN,
             ControlEntry.Kind.DRAIN,
-            EVACUATE,
+            Keys.EVACUATE,
             ControlEntry.Kind.EVACUATION,
             LIMIT,
             ControlEntry.Kind.LIMIT);
@@ -137,7 +136,7 @@ public final class ControlKeys {
                 "drain " + partition,
                 List.of(),
                 Ops.put(prefix + DRAIN + partition, signed(Json.object().put("reason", reason))),
-                Ops.delete(prefix + EVACUATE + partition));
+                Ops.delete(prefix + Keys.EVACUATE + partition));
     }
 
     /** Drains a partition, and has the executors move everything out of it. Those of earlier releases see a drain only. */
@@ -147,7 +146,7 @@ public final class ControlKeys {
                 "evacuate " + partition,
                 List.of(),
                 Ops.put(prefix + DRAIN + partition, value),
-                Ops.put(prefix + EVACUATE + partition, value));
+                Ops.put(prefix + Keys.EVACUATE + partition, value));
     }
 
     public void endDrain(PartitionId partition) {
@@ -155,7 +154,7 @@ public final class ControlKeys {
                 "end the drain of " + partition,
                 List.of(),
                 Ops.delete(prefix + DRAIN + partition),
-                Ops.delete(prefix + EVACUATE + partition));
+                Ops.delete(prefix + Keys.EVACUATE + partition));
     }
 
     /** Ends the pause of everything that has no name. */
@@ -267,8 +266,8 @@ public final class ControlKeys {
                     cancelled.put(ItemId.parse(name.substring(CANCEL.length())), cancellation(stored));
                 } else if (name.startsWith(DRAIN)) {
                     draining.add(new PartitionId(name.substring(DRAIN.length())));
-                } else if (name.startsWith(EVACUATE)) {
-                    evacuating.add(new PartitionId(name.substring(EVACUATE.length())));
+                } else if (name.startsWith(Keys.EVACUATE)) {
+                    evacuating.add(new PartitionId(name.substring(Keys.EVACUATE.length())));
                 } else if (name.startsWith(LIMIT)) {
                     limits.put(name.substring(LIMIT.length()), Json.number(stored, "value"));
                 }
