@@ -173,7 +173,7 @@ final class AdaptiveDecider implements PlacementDecider {
         HorizonPlan plan = anticipate(item, now.toEpochMilli());
         if (trigger == MoveTrigger.RUN && !item.run.endsWithSingleRead()) {
             Experience shared = intake.experience(item);
-            int learned = item.learned.decide(item, plan, prices, shared);
+            int learned = item.learned.decide(item.virtual, item.run, plan, prices, shared);
             long known = item.run.lastMillis() + RunIntake.delayMillis(item.run.lastMillis(), now.toEpochMilli());
             item.virtual.move(Rule.LEARNED, learned, known, prices, shared);
         }

@@ -39,7 +39,7 @@ public final class GroupMoves {
         for (ItemPlacement item : ordered) {
             if (item.pendingTarget(now).isEmpty()
                     && gate.obstacle(item, leader.target(), now).isEmpty()) {
-                long begin = leader.verdict() == Verdict.CONFIDENT ? now.toEpochMilli() : ItemPlacement.NEVER;
+                long begin = leader.verdict() == Verdict.CONFIDENT ? now.toEpochMilli() : PlacementTime.NEVER;
                 item.moves.begin(leader.target(), begin, leader.deadline().toEpochMilli());
                 moves.add(follow(leader, item, now));
             }

@@ -22,7 +22,7 @@ final class HomeNeed {
     private final Map<Region, Integer> readsInRow = new TreeMap<>();
 
     private long neededAtMillis;
-    private long movedAtMillis = ItemPlacement.NEVER;
+    private long movedAtMillis = PlacementTime.NEVER;
 
     void observe(AnswerTally answers) {
         neededAtMillis = Math.max(neededAtMillis, answers.lastNeedMillis());

@@ -33,8 +33,6 @@ public final class ItemPlacement {
 
     private static final long DAY_MILLIS = 86_400_000;
 
-    public static final long NEVER = Long.MIN_VALUE / 4;
-
     private static final int VERSION = 9;
 
     /** The version of release 0.4. */
@@ -54,7 +52,7 @@ public final class ItemPlacement {
     private ExpectedDemand demand = ExpectedDemand.NONE;
 
     final RegionTable regions = new RegionTable();
-    public final VirtualPlacements virtual = new VirtualPlacements();
+    final VirtualPlacements virtual = new VirtualPlacements();
     public final RunProgress run = new RunProgress();
     final ItemPrice price = new ItemPrice();
     final MoveState moves = new MoveState();

@@ -18,14 +18,14 @@ final class MoveState {
     private static final int MAX_FAILURES = 11;
 
     private @Nullable Region pendingTarget;
-    private long pendingUntil = ItemPlacement.NEVER;
+    private long pendingUntil = PlacementTime.NEVER;
     /** When a move began that only its own work holds up. */
-    private long startedAt = ItemPlacement.NEVER;
+    private long startedAt = PlacementTime.NEVER;
 
-    private long coolUntil = ItemPlacement.NEVER;
+    private long coolUntil = PlacementTime.NEVER;
     private int failures;
     private @Nullable Region hintedRegion;
-    private long hintedUntil = ItemPlacement.NEVER;
+    private long hintedUntil = PlacementTime.NEVER;
 
     Optional<Region> pendingTarget(long nowMillis) {
         return nowMillis < pendingUntil ? Optional.ofNullable(pendingTarget) : Optional.empty();
@@ -40,17 +40,17 @@ final class MoveState {
 
     /** A move was decided that waits for the first access at its target. */
     void beginOnProbation(Region target, long deadlineMillis) {
-        begin(target, ItemPlacement.NEVER, deadlineMillis);
+        begin(target, PlacementTime.NEVER, deadlineMillis);
     }
 
     /** Returns whether the latest move was decided on probation. */
     boolean isOnProbation() {
-        return startedAt == ItemPlacement.NEVER;
+        return startedAt == PlacementTime.NEVER;
     }
 
     /** How long the move to this region has taken until now, if it is under way and waits for nothing. */
     OptionalLong millisUnderWay(Region target, long nowMillis) {
-        return target.equals(pendingTarget) && startedAt != ItemPlacement.NEVER
+        return target.equals(pendingTarget) && startedAt != PlacementTime.NEVER
                 ? OptionalLong.of(Math.max(0, nowMillis - startedAt))
                 : OptionalLong.empty();
     }

@@ -15,8 +15,8 @@ public final class RunProgress {
     private static final int SINGLE_READ = 2;
 
     private int region = NONE;
-    private long startMillis = ItemPlacement.NEVER;
-    private long lastMillis = ItemPlacement.NEVER;
+    private long startMillis = PlacementTime.NEVER;
+    private long lastMillis = PlacementTime.NEVER;
     private long length;
     private boolean ended;
     private boolean singleRead;

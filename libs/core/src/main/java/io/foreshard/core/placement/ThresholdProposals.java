@@ -133,7 +133,7 @@ record ThresholdProposals(DecisionGate gate, RegionPrices configured) {
         return item.regions.indexOf(region).stream()
                 .mapToLong(item.regions::lastUsedMillis)
                 .findAny()
-                .orElse(ItemPlacement.NEVER);
+                .orElse(PlacementTime.NEVER);
     }
 
     private PlacementDecision move(

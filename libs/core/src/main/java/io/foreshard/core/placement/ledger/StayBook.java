@@ -3,7 +3,7 @@ package io.foreshard.core.placement.ledger;
 import io.foreshard.core.Region;
 import io.foreshard.core.forecast.AccessForecast;
 import io.foreshard.core.forecast.ExpectedDemand;
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.PlacementTime;
 import io.foreshard.core.placement.StateBytes;
 import io.foreshard.core.placement.observations.RunObservation;
 import io.foreshard.core.placement.prices.OfflineOptimum;
@@ -42,7 +42,7 @@ public final class StayBook {
     /** {@link OfflineOptimum#costs}; empty before the first access. */
     private double[] optimum = {};
 
-    private long runStartMillis = ItemPlacement.NEVER;
+    private long runStartMillis = PlacementTime.NEVER;
     private long runLength;
 
     /** The book of an item that has not moved yet. */

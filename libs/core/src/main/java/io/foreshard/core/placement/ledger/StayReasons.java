@@ -1,6 +1,6 @@
 package io.foreshard.core.placement.ledger;
 
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.PlacementTime;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -16,7 +16,7 @@ public final class StayReasons {
     /** A hash of the reason without its figures. */
     private int published = NONE;
 
-    private long publishedMillis = ItemPlacement.NEVER;
+    private long publishedMillis = PlacementTime.NEVER;
 
     /** @param key the reason without the figures that change with every access */
     public boolean isNews(String key) {
@@ -41,7 +41,7 @@ public final class StayReasons {
     /** Makes any reason news that may be published at once. */
     public void reset() {
         published = NONE;
-        publishedMillis = ItemPlacement.NEVER;
+        publishedMillis = PlacementTime.NEVER;
     }
 
     public void writeTo(DataOutput out) throws IOException {

@@ -1,6 +1,6 @@
 package io.foreshard.core.placement.rules;
 
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.RunProgress;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
 import io.foreshard.core.placement.prices.RegionTable;
@@ -68,15 +68,16 @@ public final class LearnedRule {
     }
 
     /** Returns where the rule has the item after the latest record of its run, and opens the comparisons that this situation allows. */
-    public int decide(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
-        int place = item.virtual.track(Rule.LEARNED).place();
-        Choice choice = new Choice(item, plan, prices, shared);
+    public int decide(
+            VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, Experience shared) {
+        int place = virtual.track(Rule.LEARNED).place();
+        Choice choice = new Choice(virtual, run, plan, prices, shared);
         comparisons.forEach(comparison -> comparison.follow(choice::next, prices.move()));
         learn(shared);
-        if (item.virtual.teaches(shared)) {
+        if (virtual.teaches(shared)) {
             open(choice, place);
             open(choice, moveInputs.lastOr(place));
-            open(choice, item.virtual.mainRegion());
+            open(choice, virtual.mainRegion());
         }
         return choice.next(place);
     }
@@ -96,7 +97,8 @@ public final class LearnedRule {
     private final class Choice {
         private static final int UNDECIDED = -1;
 
-        private final ItemPlacement item;
+        private final VirtualPlacements virtual;
+        private final RunProgress run;
         private final HorizonPlan plan;
         private final AccessCosts prices;
         private final Experience shared;
@@ -104,12 +106,13 @@ public final class LearnedRule {
         private final float[][] inputs = new float[RegionTable.CAPACITY][];
         private final int[] next = new int[RegionTable.CAPACITY];
 
-        Choice(ItemPlacement item, HorizonPlan plan, AccessCosts prices, Experience shared) {
-            this.item = item;
+        Choice(VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, Experience shared) {
+            this.virtual = virtual;
+            this.run = run;
             this.plan = plan;
             this.prices = prices;
             this.shared = shared;
-            this.target = item.run.region();
+            this.target = run.region();
             Arrays.fill(next, UNDECIDED);
         }
 
@@ -122,15 +125,15 @@ public final class LearnedRule {
 
         private boolean follows(int place) {
             if (shared.movePrices.examples() < MIN_EXAMPLES) {
-                Rule teacher = item.virtual.cheapest(TEACHERS, prices, shared);
-                return item.virtual.track(teacher).place() == target;
+                Rule teacher = virtual.cheapest(TEACHERS, prices, shared);
+                return virtual.track(teacher).place() == target;
             }
             return shared.movePrices.predict(MoveFeatures.of(inputs(place))) < -WORTHWHILE * prices.move();
         }
 
         float[] inputs(int place) {
             if (inputs[place] == null) {
-                inputs[place] = moveInputs.of(item, plan, prices, place);
+                inputs[place] = moveInputs.of(virtual, run, plan, prices, place);
             }
             return inputs[place];
         }

@@ -1,6 +1,6 @@
 package io.foreshard.core.placement.rules;
 
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.PlacementTime;
 import io.foreshard.core.placement.RunProgress;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
@@ -44,7 +44,7 @@ public final class MoveInputs {
     /** Mean time between the latest accesses. */
     private float gapMillis;
 
-    private long lastAccessMillis = ItemPlacement.NEVER;
+    private long lastAccessMillis = PlacementTime.NEVER;
 
     /** What moving has cost more than staying in the item's own comparisons, faded like their number. */
     private double outcomeSum;
@@ -52,7 +52,7 @@ public final class MoveInputs {
     private double outcomes;
 
     MoveInputs() {
-        Arrays.fill(ends, ItemPlacement.NEVER);
+        Arrays.fill(ends, PlacementTime.NEVER);
     }
 
     /** A run is over. */
@@ -70,7 +70,7 @@ public final class MoveInputs {
 
     /** The present run has grown. */
     void grow(Growth growth) {
-        if (lastAccessMillis != ItemPlacement.NEVER) {
+        if (lastAccessMillis != PlacementTime.NEVER) {
             gapMillis = (float) Math.max(0, growth.untilMillis() - lastAccessMillis) / growth.count();
         }
         lastAccessMillis = growth.untilMillis();
@@ -100,16 +100,14 @@ public final class MoveInputs {
     void forget(int region) {
         runs[region] = 0;
         logLengths[region] = 0;
-        ends[region] = ItemPlacement.NEVER;
+        ends[region] = PlacementTime.NEVER;
         last = last == region ? NONE : last;
         beforeLast = beforeLast == region ? NONE : beforeLast;
     }
 
     /** Describes a move from a place to the region of the present run. The order of the numbers is part of the stored regression. */
-    float[] of(ItemPlacement item, HorizonPlan plan, AccessCosts prices, int from) {
-        RunProgress run = item.run;
+    float[] of(VirtualPlacements virtual, RunProgress run, HorizonPlan plan, AccessCosts prices, int from) {
         int to = run.region();
-        VirtualPlacements virtual = item.virtual;
         double all = virtual.visits();
         double there = virtual.visits(to);
         double here = virtual.visits(from);
@@ -139,7 +137,7 @@ public final class MoveInputs {
             Math.log1p(Math.max(0, run.lastMillis() - run.startMillis()) / HOUR_MILLIS),
             Math.log1p(all),
             changes / (all + 1),
-            ends[to] == ItemPlacement.NEVER ? NEVER_BEFORE : Math.log1p(absentDays),
+            ends[to] == PlacementTime.NEVER ? NEVER_BEFORE : Math.log1p(absentDays),
             planned(plan, from, to, price),
             outcomeSum / (outcomes + OUTCOME_PRIOR) / price,
             prices.access(from, to),
@@ -201,6 +199,6 @@ public final class MoveInputs {
         gapMillis = in.readFloat();
         outcomeSum = in.readDouble();
         outcomes = in.readDouble();
-        lastAccessMillis = released ? ItemPlacement.NEVER : in.readLong();
+        lastAccessMillis = released ? PlacementTime.NEVER : in.readLong();
     }
 }

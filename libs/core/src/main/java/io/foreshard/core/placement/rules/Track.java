@@ -1,6 +1,6 @@
 package io.foreshard.core.placement.rules;
 
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.PlacementTime;
 import io.foreshard.core.placement.prices.AccessCosts;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -16,7 +16,7 @@ public final class Track {
     private int before;
 
     /** Accesses from this event time on are served at {@link #place}, and earlier ones at {@link #before}. */
-    private long arrivalMillis = ItemPlacement.NEVER;
+    private long arrivalMillis = PlacementTime.NEVER;
 
     /** How many accesses of the present run the track has served from afar at its present place. */
     private long waited;

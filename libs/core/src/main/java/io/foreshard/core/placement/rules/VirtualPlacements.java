@@ -1,6 +1,6 @@
 package io.foreshard.core.placement.rules;
 
-import io.foreshard.core.placement.ItemPlacement;
+import io.foreshard.core.placement.PlacementTime;
 import io.foreshard.core.placement.StateBytes;
 import io.foreshard.core.placement.prices.AccessCosts;
 import io.foreshard.core.placement.prices.HorizonPlan;
@@ -59,7 +59,7 @@ public final class VirtualPlacements {
     private Rule elected = Rule.AHEAD_BY_HABIT;
 
     /** The event time of the latest access that is booked. */
-    private long bookedMillis = ItemPlacement.NEVER;
+    private long bookedMillis = PlacementTime.NEVER;
 
     private long changes;
     private int changesInHour;
@@ -177,7 +177,7 @@ public final class VirtualPlacements {
     /** Books the accesses by which a run has grown. They lie within one hour. */
     public void book(Growth growth, AccessCosts prices, Experience shared) {
         boolean change =
-                growth.before() == 0 && (bookedMillis != ItemPlacement.NEVER || growth.region() != actual.place());
+                growth.before() == 0 && (bookedMillis != PlacementTime.NEVER || growth.region() != actual.place());
         book(growth, change, prices, shared);
     }
 
@@ -198,7 +198,7 @@ public final class VirtualPlacements {
 
     private void book(Growth growth, boolean change, AccessCosts prices, Experience shared) {
         int region = growth.region();
-        boolean first = bookedMillis == ItemPlacement.NEVER;
+        boolean first = bookedMillis == PlacementTime.NEVER;
         advance(growth.untilMillis());
         if (change) {
             changes++;
@@ -462,10 +462,10 @@ public final class VirtualPlacements {
         int[] places = ReleasedRules.readPlaces(in);
         float[] releasedCosts = StateBytes.read(in, new float[ReleasedRules.COUNT]);
         for (Rule rule : Rule.ALL) {
-            track(rule).move(places[ReleasedRules.indexOf(rule)], ItemPlacement.NEVER, Long.MAX_VALUE);
+            track(rule).move(places[ReleasedRules.indexOf(rule)], PlacementTime.NEVER, Long.MAX_VALUE);
             costs[rule.index()] = releasedCosts[ReleasedRules.indexOf(rule)];
         }
-        actual.move(home, ItemPlacement.NEVER, Long.MAX_VALUE);
+        actual.move(home, PlacementTime.NEVER, Long.MAX_VALUE);
         ReleasedRules.skipOccupancy(in);
         StateBytes.read(in, visits);
         StateBytes.read(
@@ -474,6 +474,6 @@ public final class VirtualPlacements {
         guard.readFrom(in);
         in.readFloat(); // the accesses behind the costs
         long observedUntil = in.readLong();
-        bookedMillis = observedUntil == 0 ? ItemPlacement.NEVER : observedUntil;
+        bookedMillis = observedUntil == 0 ? PlacementTime.NEVER : observedUntil;
     }
 }
