@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.IntPredicate;
 
 /**
  * The learned placement. Every {@link Rule} runs virtually for the item ({@code VirtualPlacements}), and the item goes where the cheapest rule has it, as far
@@ -188,8 +189,9 @@ final class AdaptiveDecider implements PlacementDecider {
         AccessCosts prices = intake.prices(item);
         long lead = leadMillis(prices);
         HorizonPlan plan = new HorizonPlan(item.demand(), item.regions, prices, nowMillis + lead);
-        boolean inUse = item.run.known() && HorizonPlan.endOfHour(item.run.lastMillis()) > nowMillis + lead;
-        item.virtual.anticipate(plan, inUse ? item.run.region() : -1, settings.benefitConfidence(), nowMillis, prices);
+        boolean runIsRecent = item.run.known() && HorizonPlan.endOfHour(item.run.lastMillis()) > nowMillis + lead;
+        IntPredicate inUse = region -> runIsRecent && region == item.run.region();
+        item.virtual.anticipate(plan, inUse, settings.benefitConfidence(), nowMillis, prices);
         item.quietUntil = plan.slotStart(plan.quietSlots(item.virtual.placesByForecast())) - lead;
         followTimetable(item, nowMillis, lead, prices);
         return plan;

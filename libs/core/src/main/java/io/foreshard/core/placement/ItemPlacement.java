@@ -114,7 +114,7 @@ public final class ItemPlacement {
 
     /** Records that the item could not move during the accesses that are reported next. What they cost is then not held against its leading rule. */
     public void holdBack() {
-        virtual.holdBack(true);
+        virtual.holdBack();
     }
 
     /** The prefetch that was just decided will not be hinted. */

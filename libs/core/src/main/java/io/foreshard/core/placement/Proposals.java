@@ -32,7 +32,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
             item.lookAgainAt(item.moves.pendingUntil());
             return Optional.empty();
         }
-        item.virtual.holdBack(false);
+        item.virtual.endHoldBack();
         if (place != item.homeIndex() && (asking || track.isAhead())) {
             return propose(
                     item, new Wish(place, asking ? Occasion.RUN : Occasion.FORESIGHT, trigger), plan, prices, now);
@@ -94,7 +94,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
                 .or(() -> obstacleOfShortVisits(item, wish.target(), prices))
                 .or(() -> obstacleOfNewItem(item, wish.target(), prices));
         if (obstacle.isPresent()) {
-            item.virtual.holdBack(true);
+            item.virtual.holdBack();
             return stay(item, target, obstacle.get(), now);
         }
         Estimate estimate = benefits.of(item, plan, wish.target(), wish.ahead(), prices);
@@ -162,7 +162,7 @@ record Proposals(DecisionGate gate, BenefitEstimator benefits, Population popula
         } else {
             item.moves.beginOnProbation(target, deadline.toEpochMilli());
         }
-        item.virtual.holdBack(true);
+        item.virtual.holdBack();
         item.lookAgainAt(deadline.toEpochMilli());
         double score = score(item, wish);
         double threshold = gate.scoreThreshold(item);

@@ -52,6 +52,13 @@ public final class Experience {
         }
     }
 
+    /** Adds what each rule has paid for one item between its accesses. Nothing fades, since no region has changed. */
+    void addCosts(double[] paid) {
+        for (int rule = 0; rule < ruleCosts.length; rule++) {
+            ruleCosts[rule] += paid[rule];
+        }
+    }
+
     /** Returns the changes of region behind the costs, faded like them. */
     double changes() {
         return changes;

@@ -9,6 +9,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * Runs every {@link Rule} virtually for one item, and elects the one that the item follows (follow the leader; Blum and Burch 2000 discuss how online
@@ -82,8 +83,12 @@ public final class VirtualPlacements {
         foreseen = hasForecast;
     }
 
-    public void holdBack(boolean held) {
-        heldBack = held;
+    public void holdBack() {
+        heldBack = true;
+    }
+
+    public void endHoldBack() {
+        heldBack = false;
     }
 
     /**
@@ -186,7 +191,7 @@ public final class VirtualPlacements {
         advance(read.untilMillis());
         double[] paid = new double[RULES];
         Arrays.setAll(paid, rule -> tracks[rule].serve(read, Rule.ENDLESS, prices));
-        remember(false, paid);
+        addOwnCosts(paid);
         bookMissed(read, prices);
         elect(prices, shared);
     }
@@ -203,7 +208,7 @@ public final class VirtualPlacements {
         if (change) {
             changes++;
             changesInHour++;
-            teach(false, remember(false, reserve(-1, prices, new double[RULES])), shared);
+            bookBetweenAccesses(refundReserves(), shared);
             elect(prices, shared);
         }
         boolean misled = track(elected).awaitsAccessElsewhere(region);
@@ -220,11 +225,12 @@ public final class VirtualPlacements {
         double own = actual.serve(growth, Rule.ENDLESS, prices);
         guard.book(heldBack ? 0 : own, heldBack ? 0 : paid[Rule.WORK_FUNCTION.index()], prices);
         visits[region] += (float) growth.count();
-        remember(change, reserve(region, prices, paid));
-        if (!first && !beforeFirstMove) {
+        reserve(region, prices, paid);
+        addOwnCosts(paid, change ? FADE : 1);
+        if (!first && !beforeFirstMove && teaches(shared)) {
             // Accesses that come before any move could end cost all rules the same. A stream of keys that have
             // no others would only wash out what other items have shown.
-            teach(change, paid, shared);
+            shared.book(change, paid);
         }
         if (misled && !change) {
             // An expected change has failed to come, and the next real one may be months away.
@@ -237,16 +243,25 @@ public final class VirtualPlacements {
      * changed their region only once, as after an import, waiting would look cheaper for good. So if an item's first change leads to the region that uses it
      * most, each rule reserves the price of that move, and gets it back when it has paid for it or the run ends.
      *
-     * @param region of the present run, or -1 if it has just ended
-     * @return the costs, with the changes of the reserves added
+     * @param region the region of the present run
+     * @param paid the costs by rule, to which the changes of the reserves are added
      */
-    private double[] reserve(int region, AccessCosts prices, double[] paid) {
+    private void reserve(int region, AccessCosts prices, double[] paid) {
         for (int rule = 0; rule < RULES; rule++) {
             float needed = changes == 1 && region == mainRegion() && !tracks[rule].hasPaidToBeAt(region)
                     ? (float) prices.move()
                     : 0;
             paid[rule] += needed - reserves[rule];
             reserves[rule] = needed;
+        }
+    }
+
+    /** Ends all reserves because the run is over, and returns them as negative costs by rule. */
+    private double[] refundReserves() {
+        double[] paid = new double[RULES];
+        for (int rule = 0; rule < RULES; rule++) {
+            paid[rule] -= reserves[rule];
+            reserves[rule] = 0;
         }
         return paid;
     }
@@ -295,10 +310,11 @@ public final class VirtualPlacements {
     /**
      * Lets the rules that go by the forecast move to where the plan wants the item.
      *
-     * @param inUse the region that has used the item within the plan's first hour, or -1. No rule leaves it, because the forecast may not know that visit yet.
+     * @param inUse whether a region has used the item within the plan's first hour. No rule leaves it, because the forecast may not know that visit yet.
      * @param confidence the least share of the coming hour's accesses that counts as sure
      */
-    public void anticipate(HorizonPlan plan, int inUse, double confidence, long nowMillis, AccessCosts prices) {
+    public void anticipate(
+            HorizonPlan plan, IntPredicate inUse, double confidence, long nowMillis, AccessCosts prices) {
         int target = plan.cheapest();
         // Against following the first access, moving ahead gains that access if it is right, and loses two moves and
         // one access if it is wrong.
@@ -308,7 +324,7 @@ public final class VirtualPlacements {
             int place = track(rule).place();
             boolean dares = rule.foresight() == Rule.Foresight.BY_PLAN
                     || (rule.foresight() == Rule.Foresight.WHEN_SURE && sure);
-            if (dares && place != inUse && plan.advantage(place, target) > TIE) {
+            if (dares && !inUse.test(place) && plan.advantage(place, target) > TIE) {
                 moveAhead(rule, target, nowMillis, prices);
             }
         }
@@ -325,7 +341,7 @@ public final class VirtualPlacements {
             double[] paid = new double[RULES];
             paid[rule.index()] = prices.move() - reserves[rule.index()];
             reserves[rule.index()] = 0;
-            teach(false, remember(false, paid), shared);
+            bookBetweenAccesses(paid, shared);
         }
     }
 
@@ -340,22 +356,32 @@ public final class VirtualPlacements {
         }
     }
 
-    /** Adds to the item's own costs, and returns what was added. */
-    private double[] remember(boolean change, double[] paid) {
+    private void addOwnCosts(double[] paid) {
+        addOwnCosts(paid, 1);
+    }
+
+    /**
+     * Adds to the item's own costs.
+     *
+     * @param paid the costs by rule; they are corrected in place if the item has no forecast
+     * @param kept the share of their weight that the earlier costs keep
+     */
+    private void addOwnCosts(double[] paid, double kept) {
         for (Rule rule : Rule.ALL) {
             int index = rule.index();
             if (!foreseen && rule.foresight() == Rule.Foresight.BY_PLAN) {
                 // Without a forecast there is no plan to judge, and old logs must not ruin its reputation.
                 paid[index] = paid[Rule.LEARNED.index()];
             }
-            costs[index] = (float) (costs[index] * (change ? FADE : 1) + paid[index]);
+            costs[index] = (float) (costs[index] * kept + paid[index]);
         }
-        return paid;
     }
 
-    private void teach(boolean change, double[] paid, Experience shared) {
+    /** Books the price of a move or a refund, for this item and for those that learn from it. */
+    private void bookBetweenAccesses(double[] paid, Experience shared) {
+        addOwnCosts(paid);
         if (teaches(shared)) {
-            shared.book(change, paid);
+            shared.addCosts(paid);
         }
     }
 
