@@ -134,7 +134,7 @@ final class CommandTable {
         answer("auth", -2, BEFORE_LOGIN, "Logs in", ConnectionCommands::auth);
         answer("reset", 1, BEFORE_LOGIN, "Makes the connection like a new one", (a, s) -> s.reset());
         answer("acl", -2, CONNECTION, "Returns the user of this connection", ConnectionCommands::acl);
-        add("quit", -1, BEFORE_LOGIN, 0, "Closes the connection", a -> new Plan.Answer(Reply.OK, true));
+        add("quit", -1, BEFORE_LOGIN, 0, "Closes the connection", a -> Plan.Answer.thenClose(Reply.OK));
         answer("select", 2, CONNECTION, "Selects a database", ConnectionCommands::select);
         answer("client", -2, CONNECTION, "About this connection", ConnectionCommands::client);
         answer("config", -2, CONNECTION, "Returns the settings that clients need", ConnectionCommands::config);

@@ -29,7 +29,12 @@ public sealed interface Plan {
      */
     record Answer(Reply reply, boolean last) implements Plan {
         public Answer(Reply reply) {
-            this(reply, false);
+            this(reply, /* last= */ false);
+        }
+
+        /** Returns an answer after which the connection is closed. */
+        public static Answer thenClose(Reply reply) {
+            return new Answer(reply, /* last= */ true);
         }
     }
 

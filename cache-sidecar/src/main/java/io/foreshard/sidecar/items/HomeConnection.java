@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,14 +204,16 @@ final class HomeConnection implements AutoCloseable {
     /** A store does a call that has several epochs of one item write by write, so those come one after the other. */
     private void write(List<HomeRequest.Write> candidates) {
         Map<Key, Long> epochs = new HashMap<>();
-        Map<Boolean, List<HomeRequest.Write>> calls = candidates.stream()
-                .filter(homes::isInTime)
-                .collect(Collectors.partitioningBy(write -> {
-                    long epoch = write.home().epoch();
-                    return epochs.merge(write.key(), epoch, (first, other) -> first) == epoch;
-                }));
-        writeTogether(calls.getOrDefault(true, List.of()));
-        List<HomeRequest.Write> others = calls.getOrDefault(false, List.of());
+        List<HomeRequest.Write> together = new ArrayList<>();
+        List<HomeRequest.Write> others = new ArrayList<>();
+        for (HomeRequest.Write write : candidates) {
+            if (homes.isInTime(write)) {
+                long epoch = write.home().epoch();
+                long firstEpoch = epochs.computeIfAbsent(write.key(), key -> epoch);
+                (epoch == firstEpoch ? together : others).add(write);
+            }
+        }
+        writeTogether(together);
         if (!others.isEmpty()) {
             write(others);
         }

@@ -164,7 +164,7 @@ public final class Homes implements AutoCloseable {
     /** A write, done exactly once if the result says so; an unknown outcome fails with that reason. */
     public CompletableFuture<Written> write(Key key, Mutation mutation) {
         HomeRequest.Step step = HomeRequest.Step.of(mutation);
-        write(new HomeRequest.Write(key, List.of(step), true));
+        write(new HomeRequest.Write(key, List.of(step), /* prompt= */ true));
         return step.written();
     }
 

@@ -416,7 +416,7 @@ public final class ReadPath {
             local.keep(lookup.key, lookup.keepUntilMillis);
         }
         if (lookup.isDemand && !lookup.isStrict && !tier.isCache() && tier != Tier.SHADOW) {
-            noteUse(lookup.key, copy.home(), copy.endMillis(), true);
+            noteUse(lookup.key, copy.home(), copy.endMillis(), /* isRead= */ true);
         }
         lookup.complete(new Served(copy, tier, lookup.isDemand ? headerOf(lookup, copy, tier) : CopyHeader.NONE));
     }
@@ -437,7 +437,7 @@ public final class ReadPath {
 
     /** A client that reads from caches has written an item, and will probably read it too. */
     public void wrote(Written written) {
-        noteUse(written.key(), written.home(), written.endMillis(), false);
+        noteUse(written.key(), written.home(), written.endMillis(), /* isRead= */ false);
     }
 
     private void noteUse(Key key, Home home, long endMillis, boolean isRead) {
@@ -450,7 +450,7 @@ public final class ReadPath {
     public void requested(Key key) {
         ItemCopy copy = local.get(key);
         if (copy != null) {
-            noteUse(key, copy.home(), copy.endMillis(), true);
+            noteUse(key, copy.home(), copy.endMillis(), /* isRead= */ true);
         }
     }
 

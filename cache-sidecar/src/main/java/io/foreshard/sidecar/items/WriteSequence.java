@@ -59,7 +59,7 @@ public final class WriteSequence {
         }
         List<HomeRequest.Step> steps = take(key);
         if (!steps.isEmpty()) {
-            send(key, steps, false);
+            send(key, steps, /* alone= */ false);
         }
     }
 

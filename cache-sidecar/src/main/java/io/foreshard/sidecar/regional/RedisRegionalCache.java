@@ -176,7 +176,7 @@ public final class RedisRegionalCache implements RegionalCache {
     public void leaving(Key key) {
         StandingIndex index = standing;
         if (index != null && index.localUses().remove(key)) {
-            used(new Use(key, true, false));
+            used(new Use(key, /* isFar= */ true, /* isRead= */ false));
         }
     }
 

@@ -23,6 +23,9 @@ public final class RequestParser {
 
     private static final int NO_LENGTH = -1;
 
+    /** Stands for the end of a line that has not arrived. An optional would be allocated for each argument. */
+    private static final int INCOMPLETE = -1;
+
     /** Of {@code *2\r\n$3\r\nGET\r\n$}, the name of the command in any case. */
     private static final int GET_HEAD = 14;
 
@@ -133,7 +136,7 @@ public final class RequestParser {
             return inline(in);
         }
         int end = endOfLine(in, '\r', "too big mbulk count string");
-        if (end < 0) {
+        if (end == INCOMPLETE) {
             return null;
         }
         long count = number(in, in.readerIndex() + 1, end, "invalid multibulk length");
@@ -178,7 +181,7 @@ public final class RequestParser {
             throw broken("expected '$', got '" + (char) first + "'");
         }
         int end = endOfLine(in, '\r', "too big bulk count string");
-        if (end < 0) {
+        if (end == INCOMPLETE) {
             return false;
         }
         long length = number(in, in.readerIndex() + 1, end, "invalid bulk length");
@@ -193,7 +196,7 @@ public final class RequestParser {
 
     private byte @Nullable [][] inline(ByteBuf in) throws ProtocolException {
         int end = endOfLine(in, '\n', "too big inline request");
-        if (end < 0) {
+        if (end == INCOMPLETE) {
             return null;
         }
         byte[] line = new byte[end - in.readerIndex()];
@@ -206,7 +209,7 @@ public final class RequestParser {
         return request;
     }
 
-    /** Index of the byte that ends the line, -1 if it has not arrived; of a CR only once its LF has. */
+    /** Returns the index of the byte that ends the line, or {@link #INCOMPLETE}. A CR counts only once its LF has arrived. */
     private int endOfLine(ByteBuf in, char ending, String tooLong) throws ProtocolException {
         int start = in.readerIndex();
         int found = in.indexOf(start + scanned, in.writerIndex(), (byte) ending);
@@ -216,7 +219,7 @@ public final class RequestParser {
         }
         boolean complete = found >= 0 && (ending == '\n' || found + 1 < in.writerIndex());
         scanned = complete ? 0 : length;
-        return complete ? found : -1;
+        return complete ? found : INCOMPLETE;
     }
 
     /** Eight characters as they are read from a buffer. */

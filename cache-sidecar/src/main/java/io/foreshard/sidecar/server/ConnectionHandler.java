@@ -311,7 +311,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** The last reply to a client that broke the protocol, after those that are due before. */
     private void end(Reply reply) {
-        start(new Slot(Commands.UNKNOWN, new byte[0][], new Plan.Answer(reply, true), session, System.nanoTime()));
+        start(new Slot(Commands.UNKNOWN, new byte[0][], Plan.Answer.thenClose(reply), session, System.nanoTime()));
     }
 
     private boolean mayContinue() {
