@@ -185,7 +185,7 @@ record Effects(
     static Answer answer(StoreCommand.Kind command, CommandOutcome outcome, long ticket) {
         boolean cleansUp = command.closes() || command == StoreCommand.Kind.DELETE_RELEASED;
         return cleansUp && !outcome.done() && outcome.why().isPresent()
-                ? new Signal.Failed(ticket, outcome.why().get(), true)
+                ? Signal.Failed.needingOperator(ticket, outcome.why().get())
                 : answer(outcome, ticket);
     }
 

@@ -211,7 +211,7 @@ public final class MigrationRunner implements AutoCloseable {
         RunningMigration migration = new RunningMigration(context, listener, heldBy);
         RunningMigration other = running.putIfAbsent(record.item(), migration);
         if (other == null) {
-            listener.onRest(false);
+            listener.onWork();
             migration.begin(context.protocol().begin(record, context.clock().instant()));
         } else {
             answer(judge(other, record), record, result);
@@ -296,7 +296,7 @@ public final class MigrationRunner implements AutoCloseable {
         Bookkeeping listener = new Bookkeeping(record, ignored -> {});
         RunningMigration migration = new RunningMigration(context, listener, Optional.empty());
         if (running.putIfAbsent(item, migration) == null) {
-            listener.onRest(false);
+            listener.onWork();
             LOG.info(
                     "migration {} of {} in state {} is taken over",
                     VisibleText.of(record.migrationId()),
@@ -454,19 +454,30 @@ public final class MigrationRunner implements AutoCloseable {
         }
 
         @Override
-        public void onRest(boolean rests) {
-            if (works == rests) {
-                works = !rests;
-                int change = works ? 1 : -1;
-                working.addAndGet(change);
-                workingByPartition.merge(wanted.sourceHome().partition(), change, Integer::sum);
-                workingByPartition.merge(wanted.target(), change, Integer::sum);
+        public void onRest() {
+            if (works) {
+                works = false;
+                addWorking(-1);
             }
         }
 
         @Override
+        public void onWork() {
+            if (!works) {
+                works = true;
+                addWorking(1);
+            }
+        }
+
+        private void addWorking(int change) {
+            working.addAndGet(change);
+            workingByPartition.merge(wanted.sourceHome().partition(), change, Integer::sum);
+            workingByPartition.merge(wanted.target(), change, Integer::sum);
+        }
+
+        @Override
         public void onEnded(RunningMigration self, Migration last, Optional<Signal> by) {
-            onRest(true);
+            onRest();
             ItemId item = wanted.item();
             if (last.phase() == Phase.COMPLETED || last.phase() == Phase.ABORTED) {
                 ended.put(wanted.migrationId(), last.epoch());

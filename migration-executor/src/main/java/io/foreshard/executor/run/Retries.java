@@ -47,7 +47,7 @@ final class Retries {
             return failed(at, failed.why(), failed.lasting(), now);
         }
         if (signal instanceof Signal.Rejected refused) {
-            return failed(at, "the store holds " + refused.outcome().record(), false, now);
+            return failed(at, "the store holds " + refused.outcome().record(), /* isLasting= */ false, now);
         }
         if (at.phase() == failingPhase) {
             reset();

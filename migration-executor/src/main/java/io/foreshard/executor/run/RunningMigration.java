@@ -57,8 +57,11 @@ final class RunningMigration {
         /** Reports that the record exists, so the attempt is durable. */
         void onRegistered();
 
-        /** Reports that the migration begins or ceases to wait only for demand, for time or for a blocked clean-up. */
-        void onRest(boolean rests);
+        /** Reports that the migration now only waits for demand, for time or for a blocked clean-up. */
+        void onRest();
+
+        /** Reports that the migration has work to do. */
+        void onWork();
 
         /** Reports that the migration has ended in this executor, or was halted. */
         void onEnded(RunningMigration self, Migration last, Optional<Signal> by);
@@ -235,7 +238,11 @@ final class RunningMigration {
         boolean rests = at.state() == MigrationState.SHADOWING || isCooling() || retries.isDeletionBlocked();
         if (rests != atRest) {
             atRest = rests;
-            listener.onRest(rests);
+            if (rests) {
+                listener.onRest();
+            } else {
+                listener.onWork();
+            }
         }
     }
 

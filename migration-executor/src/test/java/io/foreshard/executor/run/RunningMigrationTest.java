@@ -259,7 +259,10 @@ class RunningMigrationTest {
         public void onRegistered() {}
 
         @Override
-        public void onRest(boolean rests) {}
+        public void onRest() {}
+
+        @Override
+        public void onWork() {}
 
         @Override
         public void onEnded(RunningMigration self, Migration last, Optional<Signal> by) {}

@@ -159,8 +159,9 @@ public final class MigrationRecords {
         return Ops.found(found, 5)
                 .filter(parked -> Ops.found(found, 3).isEmpty())
                 .map(MigrationCodec::decode)
-                .filter(parked -> Conflict.of(parked.record(), record, false) == Conflict.REPLACES
-                        && !Conflict.isOutdated(parked, record));
+                .filter(parked ->
+                        Conflict.of(parked.record(), record, /* isCleanUpBlocked= */ false) == Conflict.REPLACES
+                                && !Conflict.isOutdated(parked, record));
     }
 
     private static ControlPlaneException notNow(ItemId item) {

@@ -15,7 +15,7 @@ public enum Conflict {
 
     /** Returns whether the result of {@link #of} depends on the clean-up, so that the caller has to look for an obstacle. */
     public static boolean dependsOnCleanUp(MigrationRecord existing, MigrationRecord wanted) {
-        return of(existing, wanted, true) == BLOCKED;
+        return of(existing, wanted, /* isCleanUpBlocked= */ true) == BLOCKED;
     }
 
     /** Returns whether the request was made for an earlier stay at the same home. It will be refused, so it must not take the place of a migration that has a copy to delete. */

@@ -41,7 +41,7 @@ public final class DeletionGuard {
             return Optional.empty();
         }
         if (!confirms(evidence, deletion)) {
-            return Optional.of(new Signal.Failed(ticket, missingMove(evidence), true));
+            return Optional.of(Signal.Failed.needingOperator(ticket, missingMove(evidence)));
         }
         if (!evidence.standbysBehind().isEmpty()) {
             return Optional.of(new Signal.Failed(ticket, laggingStandbys(evidence)));

@@ -110,7 +110,12 @@ public sealed interface Signal {
 
         /** A failure that may pass by itself. */
         public Failed(long ticket, String why) {
-            this(ticket, why, false);
+            this(ticket, why, /* lasting= */ false);
+        }
+
+        /** Returns a failure whose cause only an operator can remove. */
+        public static Failed needingOperator(long ticket, String why) {
+            return new Failed(ticket, why, /* lasting= */ true);
         }
 
         @Override

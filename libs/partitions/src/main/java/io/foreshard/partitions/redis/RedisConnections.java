@@ -41,8 +41,26 @@ final class RedisConnections implements AutoCloseable {
     private final BatchQueue<Call, Object> shared;
     private final BatchQueue<Call, Object> single;
 
-    /** @param reads whether it has no effect */
-    private record Call(RedisScripts script, Arguments arguments, boolean reads) {}
+    /**
+     * One call of a script.
+     *
+     * @param reads whether it has no effect
+     * @param urgent whether clients may be waiting for it
+     */
+    record Call(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
+
+        static Call read(RedisScripts script, Arguments arguments) {
+            return new Call(script, arguments, /* reads= */ true, /* urgent= */ false);
+        }
+
+        static Call write(RedisScripts script, Arguments arguments) {
+            return new Call(script, arguments, /* reads= */ false, /* urgent= */ false);
+        }
+
+        static Call command(Arguments arguments, boolean urgent) {
+            return new Call(RedisScripts.EXECUTE, arguments, /* reads= */ false, urgent);
+        }
+    }
 
     RedisConnections(PartitionOptions options) {
         this.options = options;
@@ -82,12 +100,12 @@ final class RedisConnections implements AutoCloseable {
     }
 
     RedisRows read(RedisScripts script, Arguments arguments) {
-        return RedisRows.of(run(new Call(script, arguments, true)));
+        return RedisRows.of(run(Call.read(script, arguments)));
     }
 
     /** Work that may be repeated without harm, on a second connection if the first is dead. */
     Object write(RedisScripts script, Arguments arguments) {
-        return run(new Call(script, arguments, false));
+        return run(Call.write(script, arguments));
     }
 
     /**
@@ -97,7 +115,7 @@ final class RedisConnections implements AutoCloseable {
      */
     List<Object> writeAll(RedisScripts script, List<Arguments> arguments) {
         List<Call> calls =
-                arguments.stream().map(each -> new Call(script, each, false)).toList();
+                arguments.stream().map(each -> Call.write(script, each)).toList();
         List<Object> answers = withSecondAttempt(false, () -> pipeline(calls));
         List<Call> unloaded = IntStream.range(0, calls.size())
                 .filter(i -> answers.get(i) instanceof JedisNoScriptException)
@@ -127,42 +145,38 @@ final class RedisConnections implements AutoCloseable {
 
     /**
      * A script in one pipeline with others: for calls that are small both ways, since they wait for each other.
-     *
-     * @param reads whether it has no effect
-     * @param urgent whether clients may be waiting for it
      */
-    CompletableFuture<RedisRows> shared(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
-        Call call = new Call(script, arguments, reads);
-        return shared.call(call, urgent)
+    CompletableFuture<RedisRows> shared(Call call) {
+        return shared.call(call, call.urgent())
                 .exceptionallyCompose(failure -> failure instanceof JedisException first
-                        ? afterFailure(first, call, urgent)
+                        ? afterFailure(first, call)
                         : CompletableFuture.failedFuture(failure))
                 .thenCompose(answer -> {
                     if (answer instanceof JedisNoScriptException) {
-                        return single.call(call, urgent);
+                        return single.call(call, call.urgent());
                     }
                     return answer instanceof JedisDataException refused
-                            ? CompletableFuture.failedFuture(RedisFailures.of(options, reads, refused))
+                            ? CompletableFuture.failedFuture(RedisFailures.of(options, call.reads(), refused))
                             : CompletableFuture.completedFuture(answer);
                 })
                 .thenApply(RedisRows::of);
     }
 
-    private CompletableFuture<Object> afterFailure(JedisException first, Call call, boolean urgent) {
+    private CompletableFuture<Object> afterFailure(JedisException first, Call call) {
         if (RedisFailures.isFromReplica(first)) {
-            return single.call(call, urgent);
+            return single.call(call, call.urgent());
         }
         if (!RedisFailures.isDeadConnection(first)) {
             return CompletableFuture.failedFuture(RedisFailures.of(options, call.reads(), first));
         }
-        return single.call(call, urgent)
+        return single.call(call, call.urgent())
                 .exceptionallyCompose(second -> CompletableFuture.failedFuture(
                         second instanceof StoreException failure ? afterTwo(call.reads(), failure) : second));
     }
 
     /** A script alone, with arguments or an answer of any size. */
-    CompletableFuture<RedisRows> single(RedisScripts script, Arguments arguments, boolean reads, boolean urgent) {
-        return single.call(new Call(script, arguments, reads), urgent).thenApply(RedisRows::of);
+    CompletableFuture<RedisRows> single(Call call) {
+        return single.call(call, call.urgent()).thenApply(RedisRows::of);
     }
 
     /** Runs commands that have no effect, without a script. A replica would answer them too, so a script has to succeed after them on their connection. */

@@ -28,6 +28,7 @@ import io.foreshard.partitions.StorePing;
 import io.foreshard.partitions.calls.BatchQueue;
 import io.foreshard.partitions.calls.KnownRule;
 import io.foreshard.partitions.codec.RuleText;
+import io.foreshard.partitions.redis.RedisConnections.Call;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -180,7 +181,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         }
         Arguments arguments = RedisArguments.execute(id(), known, item, command, BatchQueue.MAX_SHARED_BYTES);
         return connections
-                .shared(RedisScripts.EXECUTE, arguments, false, urgent)
+                .shared(Call.command(arguments, urgent))
                 .thenCompose(answer -> RedisAnswers.lacksCopy(answer, command)
                         ? executeAlone(known, item, command, urgent)
                         : CompletableFuture.completedFuture(answers.outcome(answer, command)));
@@ -190,7 +191,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
             DefaultRule known, ItemId item, StoreCommand command, boolean urgent) {
         Arguments arguments = RedisArguments.execute(id(), known, item, command, ANY_SIZE);
         return connections
-                .single(RedisScripts.EXECUTE, arguments, false, urgent)
+                .single(Call.command(arguments, urgent))
                 .thenApply(answer -> answers.outcome(answer, command));
     }
 
@@ -229,7 +230,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
         Arguments small = reading("OPERATIONS", operationsAfter, BatchQueue.MAX_SHARED_BYTES)
                 .item(item);
         long sentNanos = System.nanoTime();
-        return connections.shared(RedisScripts.READ, small, true, false).thenCompose(rows -> {
+        return connections.shared(Call.read(RedisScripts.READ, small)).thenCompose(rows -> {
             clock.answered(rows.number(0), sentNanos, System.nanoTime());
             return answers.held(rows, item, operationsAfter)
                     .map(CompletableFuture::completedFuture)
@@ -240,7 +241,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     @Override
     public CompletableFuture<Holding> holdingAsync(ItemId item) {
         return connections
-                .shared(RedisScripts.READ, reading("", 0, 0).item(item), true, false)
+                .shared(Call.read(RedisScripts.READ, reading("", 0, 0).item(item)))
                 .thenApply(rows -> answers.holding(rows, item));
     }
 
@@ -252,7 +253,7 @@ public final class RedisPartitionStore implements AsyncPartitionStore {
     private CompletableFuture<Held> inspectLarge(ItemId item, long operationsAfter) {
         Arguments large = reading("OPERATIONS", operationsAfter, ANY_SIZE).item(item);
         return connections
-                .single(RedisScripts.READ, large, true, false)
+                .single(Call.read(RedisScripts.READ, large))
                 .thenApply(answer -> answers.held(answer, item, operationsAfter).orElseThrow());
     }
 
